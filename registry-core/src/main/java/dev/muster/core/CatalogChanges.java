@@ -24,7 +24,7 @@ final class CatalogChanges {
     private CatalogChanges() {}
 
     static CommandResult register(Draft draft, Registration request) {
-        draft.rules().rejectUnknownFields(request, "register");
+        draft.rules().registration(request);
         RequestedInstance instance = RequestedInstance.of(request.getInstance());
         draft.rules().instances().instance(instance.values());
         long incarnation = registerInstance(draft, instance, request);
@@ -81,6 +81,12 @@ final class CatalogChanges {
                 key,
                 request.getSupersedes(),
                 current == null ? lastRemovedIncarnation(service, key) : current.incarnation());
+        if (request.getAbsent() && current != null) {
+            throw Rejection.alreadyRegistered(
+                    key,
+                    current.incarnation(),
+                    draft.clockMillis() - current.toInstance().getRegisteredAtMillis());
+        }
         byte[] normalized = instance.normalized(draft.rules());
         if (current == null) {
             checkLimits(draft, service);

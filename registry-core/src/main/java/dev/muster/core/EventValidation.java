@@ -79,6 +79,7 @@ public final class EventValidation {
             throw rules.unsupported("a type of filter.types");
         }
         TextRules.checkText("filter.actor", filter.getActor(), Limits.MAX_PRINCIPAL_CHARS);
+        TextRules.checkText("filter.host", filter.getHost(), Limits.MAX_HOST_CHARS);
         if (filter.getFromMillis() < 0 || filter.getBeforeMillis() < 0) {
             throw Rejection.invalid(
                     "filter.from_millis and before_millis",

@@ -14,7 +14,7 @@ public final class Limits {
      * The highest feature level that this version supports. The active level is part of the state. Releases 0.1.0 and 0.2.0
      * have the levels 1 and 2, so the behaviour at these levels never changes.
      */
-    public static final int FEATURE_LEVEL = 2;
+    public static final int FEATURE_LEVEL = 3;
 
     /** Maximum length of a namespace, a service name and an instance id. */
     public static final int MAX_NAME_CHARS = 128;

@@ -108,6 +108,15 @@ public final class Rejection extends RuntimeException {
                 registered);
     }
 
+    /** The request allows no registered instance. {@code ageMillis} is the time since its registration. */
+    static Rejection alreadyRegistered(InstanceName key, long registered, long ageMillis) {
+        return withIncarnation(
+                Reason.REASON_CONFLICT,
+                "instance " + key + ": incarnation " + registered + " has been registered for " + ageMillis / 1_000
+                        + " s (expected: no instance); wait until it is removed, or use another id",
+                registered);
+    }
+
     static Rejection revisionConflict(InstanceName key, long expected, long modified, long registered) {
         return withIncarnation(
                 Reason.REASON_CONFLICT,

@@ -8,6 +8,7 @@ import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.NodeReport;
 import dev.muster.internal.v1.OpenSession;
+import dev.muster.internal.v1.Registration;
 import dev.muster.internal.v1.Settings;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
@@ -17,6 +18,7 @@ import dev.muster.v1.Consistency;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.GrantLeaseRequest;
 import dev.muster.v1.InstanceKey;
+import dev.muster.v1.ListInstancesRequest;
 import dev.muster.v1.ListServicesRequest;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.Moment;
@@ -34,7 +36,7 @@ import java.util.Set;
  * validates it again and relies on no other node. Immutable, thus thread-safe.
  */
 public final class Validation {
-    private static final Validation[] BY_LEVEL = {new Validation(1), new Validation(2)};
+    private static final Validation[] BY_LEVEL = {new Validation(1), new Validation(2), new Validation(3)};
 
     private final int level;
     private final InstanceValidation instances = new InstanceValidation(this);
@@ -47,8 +49,8 @@ public final class Validation {
     }
 
     /**
-     * Returns the rules of a feature level. The rules of level 1 and the messages of their rejections are frozen: nodes
-     * of release 0.1.0 apply the same commands, and all nodes of a cluster compare hashes over the results.
+     * Returns the rules of a feature level. The rules of levels 1 and 2 and the messages of their rejections are frozen: nodes
+     * of releases 0.1.0 and 0.2.0 apply the same commands, and all nodes of a cluster compare hashes over the results.
      *
      * @param featureLevel the active feature level of the cluster; 0 (the cluster is not created yet) counts as 1
      */
@@ -85,8 +87,35 @@ public final class Validation {
     }
 
     public void register(RegisterRequest request) {
-        rejectUnknownFields(request, "register");
+        registration(request, request.hasAbsent());
+        absent(request.getAbsent(), request.getSupersedes());
         instances.instance(InstanceValues.of(request.getInstance()));
+    }
+
+    /** Checks a registration without its instance. */
+    void registration(Registration request) {
+        registration(request, request.hasAbsent());
+        absent(request.getAbsent(), request.getSupersedes());
+    }
+
+    /** Below level 3 {@code absent} counts as an unknown field, whatever its value is. The lowest one is named. */
+    private void registration(MessageOrBuilder request, boolean hasAbsent) {
+        int unknown = lowestUnknownField(request);
+        boolean refusesAbsent = hasAbsent && level < 3;
+        rejectUnknownField(
+                refusesAbsent && (unknown == 0 || unknown > RegisterRequest.ABSENT_FIELD_NUMBER)
+                        ? RegisterRequest.ABSENT_FIELD_NUMBER
+                        : unknown,
+                "register");
+    }
+
+    private static void absent(boolean absent, long supersedes) {
+        if (absent && supersedes != 0) {
+            throw Rejection.invalid(
+                    "supersedes",
+                    Long.toUnsignedString(supersedes),
+                    "0 together with absent, which allows no predecessor");
+        }
     }
 
     public void deregister(DeregisterRequest request) {
@@ -163,12 +192,28 @@ public final class Validation {
 
     /** Checks a request for a page of services, except for its page token. */
     public void listServices(ListServicesRequest request) {
-        if (!request.getNamespace().isEmpty()) {
-            TextRules.checkName("namespace", request.getNamespace(), Limits.MAX_NAME_CHARS);
+        anyNamespace(request.getNamespace());
+        TextRules.checkText("contains", request.getContains(), 2 * Limits.MAX_NAME_CHARS + 1);
+        if (request.getNamesCount() > Limits.MAX_PAGE_SIZE) {
+            throw Rejection.invalid("names", request.getNamesCount(), "at most " + Limits.MAX_PAGE_SIZE);
         }
         pageSize(request.getPageSize());
         read(request.getRead());
         checkMoment(request.hasAt(), request.getAt());
+    }
+
+    /** Checks a request for a page of instances, except for its page token. */
+    public static void listInstances(ListInstancesRequest request) {
+        anyNamespace(request.getNamespace());
+        TextRules.checkText("host", request.getHost(), Limits.MAX_HOST_CHARS);
+        pageSize(request.getPageSize());
+        read(request.getRead());
+    }
+
+    private static void anyNamespace(String namespace) {
+        if (!namespace.isEmpty()) {
+            TextRules.checkName("namespace", namespace, Limits.MAX_NAME_CHARS);
+        }
     }
 
     /** Checks the consistency options of a read. */
@@ -203,9 +248,7 @@ public final class Validation {
 
     /** Checks the name of a service. An empty namespace means the default one. */
     public void service(String namespace, String service) {
-        if (!namespace.isEmpty()) {
-            TextRules.checkName("namespace", namespace, Limits.MAX_NAME_CHARS);
-        }
+        anyNamespace(namespace);
         serviceName("service", service);
     }
 
@@ -337,10 +380,13 @@ public final class Validation {
 
     /** Rejects a message with unknown fields. They must not be ignored, because the sender relies on them. */
     void rejectUnknownFields(MessageOrBuilder message, String what) {
-        if (!message.getUnknownFields().isEmpty()) {
-            rejectUnknownField(
-                    message.getUnknownFields().asMap().keySet().iterator().next(), what);
-        }
+        rejectUnknownField(lowestUnknownField(message), what);
+    }
+
+    private static int lowestUnknownField(MessageOrBuilder message) {
+        return message.getUnknownFields().isEmpty()
+                ? 0
+                : message.getUnknownFields().asMap().keySet().iterator().next();
     }
 
     /** Rejects the number of an unknown field. Accepts 0, which means that there is none. */

@@ -56,7 +56,7 @@ import java.util.Map;
  *
  * <pre>
  *   term 1 node-2 cluster=b epoch=9 (restores the current state in another cluster)
- *   term 1 node-1 max_events=10          register web/a host=10.0.0.1:80 lease=4 supersedes=7 zone=z meta.k=v
+ *   term 1 node-1 max_events=10          register web/a host=10.0.0.1:80 lease=4 supersedes=7 zone=z meta.k=v absent=true
  *   deregister team/web/a incarnation=3  update web/a status=DRAINING weight=5 meta.k=v expected=9
  *   batch register web/a ; deregister b  grant ttl=10000      revoke 4      expire 4 5 [over]     resume 4
  *   open name ttl=10000 gen=1            close                report node-2 its disk is slow
@@ -231,11 +231,14 @@ public final class TranscriptLanguage {
                 .setWeight((int) number("weight", 0))
                 .putAllMetadata(metadata())
                 .setStatus(Status.valueOf("STATUS_" + option("status", "UNSPECIFIED")));
-        return RegisterRequest.newBuilder()
+        RegisterRequest.Builder request = RegisterRequest.newBuilder()
                 .setInstance(instance)
                 .setLease(number("lease", 0))
-                .setSupersedes(number("supersedes", 0))
-                .build();
+                .setSupersedes(number("supersedes", 0));
+        if (options.containsKey("absent")) {
+            request.setAbsent(Boolean.parseBoolean(option("absent", "")));
+        }
+        return request.build();
     }
 
     private DeregisterRequest deregister() {

@@ -33,6 +33,7 @@ import dev.muster.v1.KeepAliveRequest;
 import dev.muster.v1.LedgerRequest;
 import dev.muster.v1.ListAccessRequest;
 import dev.muster.v1.ListEventsRequest;
+import dev.muster.v1.ListInstancesRequest;
 import dev.muster.v1.ListKeyspacesRequest;
 import dev.muster.v1.ListServicesRequest;
 import dev.muster.v1.LookupRequest;
@@ -83,6 +84,7 @@ public final class RequestDefinitions {
                     Permission.PERMISSION_READ,
                     request -> List.of(Resource.service(request.getNamespace(), request.getService()))),
             onAnyNode(ListServicesRequest.getDefaultInstance(), Permission.PERMISSION_READ),
+            onAnyNode(ListInstancesRequest.getDefaultInstance(), Permission.PERMISSION_READ),
             onAnyNode(
                     WatchRequest.getDefaultInstance(),
                     Permission.PERMISSION_READ,

@@ -15,11 +15,14 @@ public final class Registrations {
 
     /** Converts the request. Both messages have the same encoding. */
     public static Registration of(RegisterRequest request) {
-        return Registration.newBuilder()
+        Registration.Builder registration = Registration.newBuilder()
                 .setInstance(UnsafeByteOperations.unsafeWrap(Fingerprint.encode(request.getInstance())))
                 .setLease(request.getLease())
                 .setSupersedes(request.getSupersedes())
-                .setUnknownFields(request.getUnknownFields())
-                .build();
+                .setUnknownFields(request.getUnknownFields());
+        if (request.hasAbsent()) {
+            registration.setAbsent(request.getAbsent());
+        }
+        return registration.build();
     }
 }

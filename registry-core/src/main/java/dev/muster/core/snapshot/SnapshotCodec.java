@@ -84,4 +84,11 @@ public final class SnapshotCodec {
             throw frames.corrupt("its records contradict each other: " + e.getMessage(), e);
         }
     }
+
+    /** Fails unless the state that was read back from a snapshot is the one that was written. */
+    public static void verify(RegistryState written, RegistryState readBack) throws IOException {
+        if (readBack.stateHash() != written.stateHash() || readBack.chain() != written.chain()) {
+            throw new IOException("the data read back differs from the written data");
+        }
+    }
 }
