@@ -2,7 +2,9 @@
 package dev.muster.tls;
 
 import java.io.IOException;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,12 +40,19 @@ public final class CertificateExpiry {
         }
     }
 
-    /** Throws an exception with a message for people if one of the certificates has expired. */
-    static void check(X509Certificate[] chain, Instant now) throws CertificateExpiredException {
+    /** Throws an exception with a message for people if one of the certificates has expired or is not valid yet. */
+    static void check(X509Certificate[] chain, Instant now) throws CertificateException {
         for (X509Certificate certificate : chain) {
+            String owner = "of " + CertificateNames.common(certificate);
             Instant expiry = certificate.getNotAfter().toInstant();
             if (expiry.isBefore(now)) {
-                throw new CertificateExpiredException(text("of " + CertificateNames.common(certificate), expiry, now));
+                throw new CertificateExpiredException(text(owner, expiry, now));
+            }
+            Instant begin = certificate.getNotBefore().toInstant();
+            if (begin.isAfter(now)) {
+                throw new CertificateNotYetValidException("the certificate " + owner + " is valid from " + begin
+                        + " on, but the clock of this host says " + now.truncatedTo(ChronoUnit.SECONDS)
+                        + "; correct the clock");
             }
         }
     }

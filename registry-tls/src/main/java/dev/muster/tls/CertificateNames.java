@@ -24,12 +24,17 @@ public final class CertificateNames {
 
     private CertificateNames() {}
 
-    /** Returns the name of the node that owns the certificate; empty if its owner is not a node. */
+    /** Returns the name of the first node that owns the certificate; empty if its owner is not a node. */
     public static Optional<String> node(X509Certificate certificate) {
+        return nodes(certificate).stream().findFirst();
+    }
+
+    /** Returns the names of all nodes that share the certificate, as the pods of a StatefulSet do. */
+    public static List<String> nodes(X509Certificate certificate) {
         return names(certificate, URI).stream()
                 .filter(uri -> uri.startsWith(NODE_URI))
                 .map(uri -> uri.substring(NODE_URI.length()))
-                .findFirst();
+                .toList();
     }
 
     /** Returns the common name of the subject; empty if it has none. */

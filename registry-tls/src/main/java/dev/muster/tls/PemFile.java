@@ -19,34 +19,54 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reads and writes certificates and private keys in PEM format. Stateless. */
 public final class PemFile {
     private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
-    private static final String KEY_BEGIN = "-----BEGIN PRIVATE KEY-----";
-    private static final String KEY_END = "-----END PRIVATE KEY-----";
+    /** Other content, such as the private key, may stand before and after the certificates. */
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", Pattern.DOTALL);
+    /** The type is empty for PKCS #8, "RSA " for PKCS #1, and "EC " for SEC 1. */
+    private static final Pattern KEY =
+            Pattern.compile("-----BEGIN (|RSA |EC )PRIVATE KEY-----(.*?)-----END \\1PRIVATE KEY-----", Pattern.DOTALL);
+
     private static final byte[] SAMPLE = {1, 2, 3};
 
     private PemFile() {}
 
     /** Writes a certificate to a file that only its owner can read. Replaces an existing file. */
     public static void write(Path file, X509Certificate certificate) throws IOException {
+        write(file, List.of(certificate));
+    }
+
+    /** Writes certificates to a file that only its owner can read. Replaces an existing file. */
+    public static void write(Path file, List<X509Certificate> certificates) throws IOException {
+        StringBuilder text = new StringBuilder();
         try {
-            replace(file, "CERTIFICATE", certificate.getEncoded());
+            for (X509Certificate certificate : certificates) {
+                text.append(block("CERTIFICATE", certificate.getEncoded()));
+            }
         } catch (CertificateEncodingException e) {
             throw new IOException(file + ": the certificate cannot be encoded: " + e.getMessage(), e);
         }
+        replace(file, text.toString());
     }
 
     /** Writes a private key to a file that only its owner can read. Replaces an existing file. */
     public static void write(Path file, PrivateKey key) throws IOException {
-        replace(file, "PRIVATE KEY", key.getEncoded());
+        replace(file, block("PRIVATE KEY", key.getEncoded()));
+    }
+
+    private static String block(String type, byte[] content) {
+        return "-----BEGIN " + type + "-----\n" + LINES.encodeToString(content) + "\n-----END " + type + "-----\n";
     }
 
     /** Replaces the file atomically, so that a program that reads it never sees a part. */
-    private static void replace(Path file, String type, byte[] content) throws IOException {
-        String text =
-                "-----BEGIN " + type + "-----\n" + LINES.encodeToString(content) + "\n-----END " + type + "-----\n";
+    private static void replace(Path file, String text) throws IOException {
         DurableFile.replace(file, text.getBytes(StandardCharsets.US_ASCII), DurableFile.OWNER_ONLY);
     }
 
@@ -59,7 +79,7 @@ public final class PemFile {
         List<X509Certificate> certificates = new ArrayList<>();
         try {
             for (Certificate certificate : CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)))) {
+                    .generateCertificates(new ByteArrayInputStream(certificatesOnly(Files.readAllBytes(file))))) {
                 certificates.add((X509Certificate) certificate);
             }
         } catch (GeneralSecurityException e) {
@@ -71,24 +91,34 @@ public final class PemFile {
         return certificates;
     }
 
+    /** Returns the certificates in PEM format; without any, the whole content, which may have another format. */
+    private static byte[] certificatesOnly(byte[] content) {
+        String certificates = CERTIFICATE
+                .matcher(new String(content, StandardCharsets.ISO_8859_1))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.joining("\n"));
+        return certificates.isEmpty() ? content : certificates.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
     /**
-     * Returns the private key in the file.
+     * Returns the private key in the file, which has the format PKCS #8, PKCS #1 or SEC 1.
      *
      * @param certificate the certificate to which the key must belong
      * @throws IOException if the file cannot be read, contains no key, or contains the key of another certificate
      */
     public static PrivateKey readKey(Path file, X509Certificate certificate) throws IOException {
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        int begin = text.indexOf(KEY_BEGIN);
-        int end = text.indexOf(KEY_END);
-        if (begin < 0 || end < begin) {
-            throw new IOException(file + ": contains no private key (expected: PEM with '" + KEY_BEGIN
-                    + "', without a password; convert other formats with 'openssl pkcs8 -topk8 -nocrypt')");
+        Matcher found = KEY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+        if (!found.find() || found.group(2).contains("ENCRYPTED")) {
+            throw new IOException(file + ": contains no private key without a password (expected: PEM with '-----BEGIN"
+                    + " PRIVATE KEY-----'; to remove a password, run: openssl pkcs8 -topk8 -nocrypt)");
         }
-        PrivateKey key;
         try {
-            byte[] encoded = Base64.getMimeDecoder().decode(text.substring(begin + KEY_BEGIN.length(), end));
-            key = KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
+            byte[] encoded = Base64.getMimeDecoder().decode(found.group(2));
+            if (!found.group(1).isEmpty()) {
+                encoded = Pkcs8.wrap(encoded, certificate.getPublicKey());
+            }
+            PrivateKey key = KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
                     .generatePrivate(new PKCS8EncodedKeySpec(encoded));
             if (belongTogether(certificate, key)) {
                 return key;

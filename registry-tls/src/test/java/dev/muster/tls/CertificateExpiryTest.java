@@ -41,6 +41,14 @@ final class CertificateExpiryTest {
     }
 
     @Test
+    void aClockThatIsBehindIsNamed() {
+        Instant begin = chain.get(0).getNotBefore().toInstant();
+        assertThatThrownBy(() -> CertificateExpiry.check(chain.toArray(X509Certificate[]::new), begin.minusSeconds(60)))
+                .hasMessage("the certificate of n1 is valid from " + begin + " on, but the clock of this host says "
+                        + begin.minusSeconds(60) + "; correct the clock");
+    }
+
+    @Test
     void theLogWarnsOnceADayAndWhenTheCertificateExpires() {
         List<String> lines = new ArrayList<>();
         ExpiryLog log = new ExpiryLog("n1.pem", lines::add);

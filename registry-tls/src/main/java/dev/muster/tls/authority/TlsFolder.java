@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -23,8 +24,11 @@ import java.util.stream.Stream;
 public final class TlsFolder {
     private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3_650);
     private static final String AUTHORITY = "ca";
+    private static final String AUTHORITY_NAME = "Muster CA";
     private static final String SUFFIX = ".pem";
     private static final String KEY_SUFFIX = "-key.pem";
+    /** The authorities that {@link #replaceAuthority} has replaced. No certificate has this name. */
+    private static final String FORMER = "ca.pem.old";
 
     private final Path folder;
     private final CertificateIssuer issuer = new CertificateIssuer();
@@ -49,7 +53,7 @@ public final class TlsFolder {
         requireAbsent(subjects);
         Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        write(AUTHORITY, issuer.authority("Muster CA", now, AUTHORITY_VALIDITY));
+        write(AUTHORITY, issuer.authority(AUTHORITY_NAME, now, AUTHORITY_VALIDITY));
         issue(subjects, now, validity);
     }
 
@@ -65,16 +69,70 @@ public final class TlsFolder {
 
     /** Replaces all certificates that this authority has issued, and their keys. */
     public void renew(Instant now, Duration validity) throws IOException {
-        X509Certificate authority = authority().certificate();
+        issue(subjectsOf(List.of(authority().certificate())), now, validity);
+    }
+
+    /**
+     * Creates another authority, which signs from now on, and issues all certificates of the former one again. The former
+     * authority stays trusted until {@link #dropFormerAuthority}. Completes an interrupted call; changes nothing after a
+     * complete one.
+     */
+    public void replaceAuthority(Instant now, Duration validity) throws IOException {
+        List<X509Certificate> trusted = PemFile.readCertificates(file(AUTHORITY, SUFFIX));
+        List<X509Certificate> former = new ArrayList<>(former());
+        if (former.contains(trusted.get(0)) || Collections.disjoint(former, trusted)) {
+            if (!former.contains(trusted.get(0))) {
+                former.add(trusted.get(0));
+                PemFile.write(folder.resolve(FORMER), former);
+            }
+            Credential next = issuer.authority(AUTHORITY_NAME, now, AUTHORITY_VALIDITY);
+            PemFile.write(file(AUTHORITY, KEY_SUFFIX), next.key());
+            PemFile.write(
+                    file(AUTHORITY, SUFFIX),
+                    Stream.concat(Stream.of(next.certificate()), trusted.stream())
+                            .toList());
+        }
+        issue(subjectsOf(former), now, validity);
+    }
+
+    /**
+     * Trusts the authorities that {@link #replaceAuthority} has replaced no longer.
+     *
+     * @throws IOException if no other authority has taken their place; then nothing has been changed
+     */
+    public void dropFormerAuthority() throws IOException {
+        Path file = file(AUTHORITY, SUFFIX);
+        List<X509Certificate> trusted = PemFile.readCertificates(file);
+        List<X509Certificate> former = former();
+        if (former.isEmpty() || former.contains(trusted.get(0))) {
+            throw new IOException(
+                    file + ": the authority has not been replaced, and nothing was changed (expected: after"
+                            + " 'muster tls renew --authority')");
+        }
+        PemFile.write(
+                file,
+                trusted.stream()
+                        .filter(authority -> !former.contains(authority))
+                        .toList());
+    }
+
+    private List<X509Certificate> former() throws IOException {
+        Path file = folder.resolve(FORMER);
+        return Files.exists(file) ? PemFile.readCertificates(file) : List.of();
+    }
+
+    /** Returns the owners of the certificates in the folder that one of these authorities has signed. */
+    private List<Subject> subjectsOf(List<X509Certificate> authorities) throws IOException {
         List<Subject> subjects = new ArrayList<>();
         for (Path file : issuedFiles()) {
             X509Certificate certificate = PemFile.readCertificates(file).get(0);
             Subject subject = IssuedCertificate.of(file, certificate).subject();
-            if (file.equals(file(subject.name(), SUFFIX)) && isSignedBy(authority, certificate)) {
+            if (file.equals(file(subject.name(), SUFFIX))
+                    && authorities.stream().anyMatch(authority -> isSignedBy(authority, certificate))) {
                 subjects.add(subject);
             }
         }
-        issue(subjects, now, validity);
+        return subjects;
     }
 
     /** Returns the certificates in the folder: that of the authority first, then the others by name. */
@@ -136,7 +194,7 @@ public final class TlsFolder {
         try {
             certificate.checkValidity();
         } catch (GeneralSecurityException e) {
-            throw new IOException(file + ": has expired; create a new authority in another folder", e);
+            throw new IOException(file + ": has expired; create another one with 'muster tls renew --authority'", e);
         }
         return new Credential(certificate, PemFile.readKey(file(AUTHORITY, KEY_SUFFIX), certificate));
     }
