@@ -5,6 +5,7 @@ import dev.muster.core.snapshot.CorruptSnapshotException;
 import dev.muster.core.snapshot.NewerSnapshotException;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;
+import dev.muster.internal.v1.SnapshotHeader;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +34,7 @@ public final class BackupFile {
             throw new IOException(file + ": this is a folder (expected: the name of a file in it)");
         }
         if (folder != null && !Files.isDirectory(folder)) {
-            throw new IOException(folder + ": there is no such folder (expected: one that exists, for the backup)");
+            throw new IOException(folder + ": not found (expected: an existing folder)");
         }
         return new BackupDraft(file);
     }
@@ -49,6 +50,18 @@ public final class BackupFile {
         return BackupSummary.of(read.header(), read.state(), Files.size(file));
     }
 
+    /** Writes a state that was read from another backup, and verifies the result. */
+    static BackupSummary write(Snapshot backup, Path file) throws IOException {
+        try (BackupDraft draft = create(file)) {
+            SnapshotHeader header = backup.header();
+            SnapshotCodec.write(
+                    backup.state(),
+                    new SnapshotCodec.Position(header.getGroupId(), header.getTerm(), header.getIndex()),
+                    draft.out());
+            return draft.commit();
+        }
+    }
+
     static Snapshot read(Path file) throws IOException {
         try {
             return read(file, Files.newInputStream(file));
@@ -62,7 +75,7 @@ public final class BackupFile {
         try (InputStream in = new BufferedInputStream(content, BUFFER_BYTES)) {
             return SnapshotCodec.read(in);
         } catch (CorruptSnapshotException e) {
-            throw new BackupException(file, "not a whole backup: " + e.getMessage() + "; take another one", e);
+            throw new BackupException(file, "not a complete backup: " + e.getMessage() + "; use another backup", e);
         } catch (NewerSnapshotException e) {
             throw new BackupException(file, String.valueOf(e.getMessage()), e);
         }

@@ -94,7 +94,8 @@ public final class BackupFolder implements AutoCloseable {
         Snapshot snapshot = read(folder);
         long bytes = 0;
         try (var files = Files.list(folder)) {
-            for (Path file : files.toList()) {
+            // The folder of FollowedSite is not part of the backup.
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
                 bytes += Files.size(file);
             }
         }
@@ -103,14 +104,19 @@ public final class BackupFolder implements AutoCloseable {
 
     /** Reads the newest state of the backup and its log position. */
     static Snapshot read(Path folder) throws IOException {
+        Replay replay = replay(folder, requireBackup(folder));
+        SnapshotHeader header =
+                replay.base.header().toBuilder().setIndex(replay.index).build();
+        return new Snapshot(header, replay.state);
+    }
+
+    /** Returns the number of the newest complete backup in the folder. */
+    static long requireBackup(Path folder) throws IOException {
         long newest = newest(folder);
         if (newest == 0) {
             throw new BackupException(folder, "no backup in this folder");
         }
-        Replay replay = replay(folder, newest);
-        SnapshotHeader header =
-                replay.base.header().toBuilder().setIndex(replay.index).build();
-        return new Snapshot(header, replay.state);
+        return newest;
     }
 
     @Override
@@ -155,7 +161,7 @@ public final class BackupFolder implements AutoCloseable {
             return FollowBackupResponse.parseFrom(encodedFrame);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException(
-                    "not a frame of a backup (expected: the bytes as the server sent them)", e);
+                    "not a frame of a backup (expected: the unchanged bytes of the server)", e);
         }
     }
 
@@ -214,8 +220,8 @@ public final class BackupFolder implements AutoCloseable {
             if (state.chain() != entry.getChain() || state.revision() != entry.getRevision()) {
                 throw new BackupException(
                         log,
-                        "entry " + entry.getIndex() + " does not lead where it led in the cluster, at offset " + offset
-                                + ": something before it is missing");
+                        "entry " + entry.getIndex() + " does not continue the state before it, at offset " + offset
+                                + ": earlier changes are missing");
             }
             index = entry.getIndex();
         }

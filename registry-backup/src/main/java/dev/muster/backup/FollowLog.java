@@ -110,7 +110,7 @@ final class FollowLog implements AutoCloseable {
     }
 
     private static BackupException damaged(Path file, long offset) {
-        return new BackupException(file, "damaged at offset " + offset + "; take another backup");
+        return new BackupException(file, "damaged at offset " + offset + "; use another backup");
     }
 
     /** Whether only zeros follow. After a power failure a file can have its new size but not its new content. */

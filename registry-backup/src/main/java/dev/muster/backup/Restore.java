@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.backup;
 
-import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;
-import dev.muster.internal.v1.SnapshotHeader;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -30,14 +28,7 @@ public final class Restore {
     public static BackupSummary into(Path data, Path backup) throws IOException {
         Snapshot restored = Files.isDirectory(backup) ? BackupFolder.read(backup) : BackupFile.read(backup);
         createEmptyFolder(data);
-        try (BackupDraft draft = BackupFile.create(data.resolve(FILE_NAME))) {
-            SnapshotHeader header = restored.header();
-            SnapshotCodec.write(
-                    restored.state(),
-                    new SnapshotCodec.Position(header.getGroupId(), header.getTerm(), header.getIndex()),
-                    draft.out());
-            return draft.commit();
-        }
+        return BackupFile.write(restored, data.resolve(FILE_NAME));
     }
 
     private static void createEmptyFolder(Path data) throws IOException {
@@ -46,8 +37,8 @@ public final class Restore {
             if (entries.anyMatch(entry -> !entry.endsWith("lost+found"))) {
                 throw new BackupException(
                         data,
-                        "not empty (expected: an empty folder, or none yet); a backup is restored into a new cluster and"
-                                + " never over what a node has");
+                        "not empty (expected: an empty or absent folder); a backup is restored into a new cluster and"
+                                + " never replaces the data of a node");
             }
         } catch (NotDirectoryException e) {
             throw new BackupException(data, "not a folder", e);

@@ -72,7 +72,7 @@ final class BackupFileTest {
             draft.out().write(encoded, 0, encoded.length / 2);
             assertThatThrownBy(draft::commit)
                     .isInstanceOf(BackupException.class)
-                    .hasMessageContaining("not a whole backup");
+                    .hasMessageContaining("not a complete backup");
         }
 
         assertThat(Files.readAllBytes(file)).isEqualTo(encoded);

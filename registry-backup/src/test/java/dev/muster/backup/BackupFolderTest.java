@@ -96,7 +96,7 @@ final class BackupFolderTest {
         assertThatThrownBy(() -> BackupFolder.verify(folder))
                 .isInstanceOf(BackupException.class)
                 .hasMessageContaining(folder.resolve("log-1").toString())
-                .hasMessageMatching(".*does not lead where it led in the cluster, at offset \\d+: .*");
+                .hasMessageMatching(".*does not continue the state before it, at offset \\d+: .*");
     }
 
     @Test

@@ -52,6 +52,11 @@ public record Endpoints(List<String> addresses, String origin) {
         return variable.isEmpty() ? fromNodeConfiguration(environment) : new Endpoints(split(variable), VARIABLE);
     }
 
+    /** Whether the user named the addresses for this program, by the option or the variable. */
+    public boolean areNamed() {
+        return origin.equals(OPTION) || origin.equals(VARIABLE);
+    }
+
     private static Endpoints fromNodeConfiguration(Map<String, String> environment) {
         String configured = environment.getOrDefault(CONFIG_VARIABLE, "");
         String file = configured.isEmpty() ? CONFIG_FILE : configured;
