@@ -32,6 +32,10 @@
     <module>registry-tls</module>
     <module>registry-core</module>
     <module>registry-backup</module>
+    <module>registry-bridges</module>
+    <module>registry-bridges/grpc-client</module>
+    <module>registry-bridges/spring-clients</module>
+    <module>registry-bridges/spring-clients/boot-4</module>
     <module>registry-server</module>
     <module>registry-client</module>
     <module>muster-client</module>
@@ -174,6 +178,11 @@
       <dependency>
         <groupId>dev.muster</groupId>
         <artifactId>registry-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>registry-bridges</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,7 +22,13 @@ tests:
       - {series: 'muster_tls_certificate_expiry_timestamp_seconds{job="m", instance="b", use="node"}', values: '0x1800'}
       # The node was restarted after the last backup.
       - {series: 'muster_backup_last_success_timestamp_seconds{job="m", instance="a"}', values: '0+60x1500 0x299'}
+      # One attempt fails, and the process is restarted.
+      - {series: 'muster_backups{job="m", instance="a", state="good"}', values: '2x1209 1x3 2x436 1x5 2x142'}
+      - {series: 'muster_backups{job="m", instance="a", state="failing"}', values: '0x1209 1x3 0x585'}
       - {series: 'muster_instances{job="m", instance="a"}', values: '100x1600 80x199'}
+      # One node restarts, and a keeper is replaced within five minutes.
+      - {series: 'muster_keepers{job="m", instance="a"}', values: '3x1199 0x3 3x596'}
+      - {series: 'muster_keepers{job="m", instance="b"}', values: '3x1600 2x3 3x195'}
     promql_expr_test:
       - {expr: 'ALERTS', eval_time: 20h, exp_samples: []}
       - {expr: 'ALERTS', eval_time: 26h45m, exp_samples: []}
@@ -46,7 +52,10 @@ tests:
       - {series: 'muster_snapshot_failures_total{job="m", instance="a"}', values: '0+1x1800'}
       - {series: 'muster_tls_certificate_expiry_timestamp_seconds{job="m", instance="a", use="node"}', values: '900000x1800'}
       - {series: 'muster_backup_last_success_timestamp_seconds{job="m", instance="a"}', values: '0x1800'}
+      - {series: 'muster_backups{job="m", instance="a", state="good"}', values: '2x1000 0x799'}
+      - {series: 'muster_backups{job="m", instance="a", state="failing"}', values: '0x1000 1x799'}
       - {series: 'muster_instances{job="m", instance="a"}', values: '100x1730 50x69'}
+      - {series: 'muster_keepers{job="m", instance="a"}', values: '3x1000 2x799'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 29h
@@ -61,7 +70,39 @@ tests:
           - {labels: '{alertname="MusterSnapshotsFail"}', value: 1}
           - {labels: '{alertname="MusterCertificateExpires"}', value: 1}
           - {labels: '{alertname="MusterBackupTooOld"}', value: 1}
+          - {labels: '{alertname="MusterBackupFails"}', value: 1}
+          - {labels: '{alertname="MusterBackupLost"}', value: 1}
           - {labels: '{alertname="MusterInstancesDropped"}', value: 1}
+          - {labels: '{alertname="MusterKeeperLost"}', value: 1}
+    alert_rule_test:
+      - eval_time: 29h
+        alertname: MusterBackupFails
+        exp_alerts:
+          - exp_labels: {severity: warning, job: m}
+            exp_annotations:
+              summary: m has a problem with its regular backups.
+              description: >-
+                'muster status' names the host, the folder and the problem, and when the last good backup was saved. Correct the
+                cause: the next attempt follows within 10 minutes. Until then, no old backup is deleted.
+      - eval_time: 29h
+        alertname: MusterBackupLost
+        exp_alerts:
+          - exp_labels: {severity: warning, job: m}
+            exp_annotations:
+              summary: m has lost a process that saves regular backups, 1 are left.
+              description: >-
+                Nobody saves backups to a folder any more. 'muster events ls --namespace muster --service backup' names the host.
+                On its host, 'muster keeper ps' and 'muster keeper logs backup' show why. If the backups were moved or given up,
+                silence this alert for a week.
+      - eval_time: 29h
+        alertname: MusterKeeperLost
+        exp_alerts:
+          - exp_labels: {severity: warning, job: m}
+            exp_annotations:
+              summary: m has lost the keeper of a host, 2 keepers are left.
+              description: >-
+                'muster events ls --type keeper-lost' names the host. Its processes may still run, but they are not listed, and
+                nothing restarts them. Start the keeper there. If the host was removed, silence this alert for a week.
 
   - name: no node
     interval: 1m
@@ -131,6 +172,25 @@ tests:
               summary: The TLS certificate (node) of d (m) is valid until 1970-01-01 00:11:00 +0000 UTC.
               description: >-
                 'hosts.sh renew' or 'muster tls renew' issues new certificates. Nodes use replaced files without a restart.
+
+  - name: a service without instances
+    interval: 1m
+    input_series:
+      - {series: 'muster_build_info{job="m", instance="a"}', values: '1x60'}
+      - {series: 'up{job="services", service="orders", instance="1"}', values: '1x10 stale'}
+      - {series: 'up{job="services", service="orders", instance="2"}', values: '1x20 stale'}
+      - {series: 'up{job="services", service="payments", instance="3"}', values: '1x10 stale'}
+      - {series: 'up{job="services", service="payments", instance="4"}', values: '1x60'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 20m, exp_samples: []}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: MusterServiceGone
+        exp_alerts:
+          - exp_labels: {severity: warning, job: services, service: orders}
+            exp_annotations:
+              summary: orders has no instance in the registry any more.
+              description: "'muster explain orders' shows why. If the service was removed, silence this alert for a day."
 
   - name: a cluster that returns without half of its instances
     interval: 1m

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server;
 
+import dev.muster.config.HostPort;
 import dev.muster.core.RegistryState;
-import dev.muster.server.config.HostPort;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.founding.Founding;
 import dev.muster.server.founding.RemovalDetector;
+import dev.muster.server.founding.StandbySite;
 import dev.muster.server.health.HealthMonitor;
 import dev.muster.server.health.MajorityCheck;
 import dev.muster.server.health.NodeHealth;
@@ -22,9 +23,11 @@ import dev.muster.server.raft.RaftGroupConfig;
 import dev.muster.server.raft.RaftOptions;
 import dev.muster.server.raft.RaftReplica;
 import dev.muster.server.replica.Peer;
-import dev.muster.server.rpc.NodeInfo;
+import dev.muster.server.rpc.LocalClients;
 import dev.muster.server.rpc.RpcConfig;
 import dev.muster.server.rpc.RpcServer;
+import dev.muster.server.rpc.service.LocalNode;
+import dev.muster.server.rpc.service.NodeInfo;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.DiskSpace;
 import dev.muster.server.storage.Identity;
@@ -76,6 +79,7 @@ public final class MusterServer implements AutoCloseable {
     private final RpcServer rpc;
     private final Founding founding;
     private final PeerRequestHandler peerRequests;
+    private final Bridges bridges;
     private final HttpPorts http;
     private final List<String> warnings = new ArrayList<>();
     private volatile @Nullable RaftReplica replica;
@@ -107,13 +111,12 @@ public final class MusterServer implements AutoCloseable {
         LOG.info(
                 "the client port is open at {}",
                 new HostPort(rpc.address().getAddress().getHostAddress(), rpc.port()));
-        this.http = HttpPorts.open(
-                config,
-                tls,
-                rpc,
-                calls,
-                metrics.page(),
-                new NodeProbes(health, folder::identity, () -> Optional.ofNullable(replica)));
+        NodeProbes probes =
+                new NodeProbes(health, config.peers().size() > 1, folder::identity, () -> Optional.ofNullable(replica));
+        LocalClients clients = new LocalClients(rpc, () -> Optional.ofNullable(replica), probes);
+        this.bridges = Bridges.open(config, rpc, clients);
+        warnings.addAll(bridges.warnings());
+        this.http = HttpPorts.open(config, tls, rpc, calls, metrics.page(), probes, bridges.http(), clients);
         warnings.addAll(http.warnings());
     }
 
@@ -134,10 +137,12 @@ public final class MusterServer implements AutoCloseable {
                                     config.listen().host(), config.listen().port()))
                             .withTls(tls)
                             .withRequestsPerSecond(config.requestsPerSecond()),
-                    new NodeInfo(config.node(), folder.identity().storageId(), RaftReplica.GROUP, Version.CURRENT),
-                    health,
+                    new LocalNode(
+                            new NodeInfo(
+                                    config.node(), folder.identity().storageId(), RaftReplica.GROUP, Version.CURRENT),
+                            health,
+                            peerRequests),
                     metrics,
-                    peerRequests,
                     this::taskFailed);
         } catch (RuntimeException e) {
             loop.close();
@@ -169,7 +174,7 @@ public final class MusterServer implements AutoCloseable {
     private static void awaitDiskSpace(DiskSpace space) throws InterruptedException {
         for (int checks = 0; !space.measure().sufficesToStart(); checks++) {
             if (checks % DISK_CHECKS_BETWEEN_WARNINGS == 0) {
-                LOG.warn("{}; the node starts by itself when half of that is free", space.measure());
+                LOG.warn("{}; the node waits and starts as soon as half of disk.reserve is free", space.measure());
             }
             TimeUnit.MILLISECONDS.sleep(DISK_CHECK_INTERVAL.toMillis());
         }
@@ -177,9 +182,13 @@ public final class MusterServer implements AutoCloseable {
 
     private void joinCluster(DiskSpace space) throws InterruptedException {
         Identity identity = founding.decide();
+        StandbyCheck standby = new StandbyCheck(folder, identity, standbySite(identity));
+        standby.beforeStart();
         RaftReplica started = startReplica(founding.self(), identity);
         replica = started;
+        standby.repeat(loop, started, fatal);
         peerRequests.serve(started);
+        bridges.follow(started);
         awaitEpoch(identity.clusterId(), started);
         health.setMember(identity.phase() == Identity.Phase.MEMBER);
         services = RegistryServices.start(started, rpc, calls, eventHistoryOptions(), this::taskFailed);
@@ -229,7 +238,8 @@ public final class MusterServer implements AutoCloseable {
     private StorageException quarantine(StorageException cause) {
         String reason = String.valueOf(cause.getMessage());
         folder.quarantine(reason);
-        String next = "; the others serve without it, and the node does so itself when it is started again";
+        String next =
+                "; the other members serve without this node; after a restart it joins them with an empty data folder";
         return new StorageException(Kind.SET_ASIDE, reason + next, cause);
     }
 
@@ -281,6 +291,11 @@ public final class MusterServer implements AutoCloseable {
                 .toList();
     }
 
+    private StandbySite standbySite(Identity identity) {
+        return new StandbySite(
+                identity, config.standby().stream().map(HostPort::toString).toList(), calls, calls::status);
+    }
+
     private RaftOptions raftOptions() {
         return new RaftOptions(
                 config.electionTimeout(),
@@ -314,6 +329,7 @@ public final class MusterServer implements AutoCloseable {
             monitor.close();
         }
         http.close();
+        bridges.close();
         rpc.stopAccepting();
         RegistryServices running = services;
         if (running != null) {

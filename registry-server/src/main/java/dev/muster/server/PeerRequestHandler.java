@@ -12,7 +12,7 @@ import dev.muster.server.health.NodeReports;
 import dev.muster.server.raft.RaftReplica;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
-import dev.muster.server.rpc.PeerDirectory;
+import dev.muster.server.rpc.service.PeerDirectory;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.Identity;
 import dev.muster.v1.Reason;

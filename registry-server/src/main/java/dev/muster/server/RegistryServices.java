@@ -14,8 +14,8 @@ import dev.muster.server.peer.LeaderLocator;
 import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
-import dev.muster.server.rpc.Backend;
 import dev.muster.server.rpc.RpcServer;
+import dev.muster.server.rpc.service.Backend;
 import dev.muster.server.task.TaskFailureListener;
 import dev.muster.server.task.ThreadEventLoop;
 import dev.muster.server.watch.WatchHub;
@@ -55,8 +55,6 @@ public final class RegistryServices implements AutoCloseable {
                 new Backend(
                         replica,
                         freshness,
-                        leader,
-                        leaderLink,
                         keepAlives,
                         watches,
                         events,
@@ -64,6 +62,8 @@ public final class RegistryServices implements AutoCloseable {
                         new MemberChanges(replica, System::nanoTime),
                         new FeatureLevelUpgrade(replica, calls::status),
                         options.reports()),
+                leader,
+                leaderLink,
                 watchLoop);
     }
 

@@ -12,10 +12,13 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.muster.server.replica.Statuses;
 import org.jspecify.annotations.NullMarked;
 
 @AnalyzeClasses(packages = "dev.muster.server", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
+    private static final int MAX_USED_PACKAGES = 8;
+
     @ArchTest
     static final ArchRule onlyTheReplicaOverRatisSeesRatis = noClasses()
             .that()
@@ -32,6 +35,8 @@ final class ArchitectureTest {
                     "dev.muster.server.http..",
                     "dev.muster.server.peer..",
                     "dev.muster.server.tls..")
+            .and()
+            .doNotHaveFullyQualifiedName(Statuses.class.getName())
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.netty..");
@@ -78,6 +83,18 @@ final class ArchitectureTest {
             .accessField(System.class, "out")
             .orShould()
             .accessField(System.class, "err");
+
+    /** The package {@code server} composes a node and is the only one that may use everything. */
+    @ArchTest
+    static void packagesUseFewOthers(JavaClasses all) {
+        JavaPackage root = all.getPackage("dev.muster.server");
+        assertThat(root.getSubpackagesInTree())
+                .isNotEmpty()
+                .allSatisfy(each -> assertThat(each.getPackageDependenciesFromThisPackage())
+                        .as(each.getName())
+                        .filteredOn(root.getSubpackagesInTree()::contains)
+                        .hasSizeLessThanOrEqualTo(MAX_USED_PACKAGES));
+    }
 
     @ArchTest
     static void everyPackageIsDescribedAndNullMarked(JavaClasses all) {

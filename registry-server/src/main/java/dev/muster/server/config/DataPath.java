@@ -44,8 +44,8 @@ final class DataPath {
         if (inHome.matches() && !Files.isDirectory(path)) {
             path = inHome(settings, inHome.group(1));
         } else if (!Path.of(given.text()).isAbsolute()) {
-            warnings.add("data: " + given.text() + " is relative to the folder in which the node is started; write "
-                    + path + ", or a start in another folder begins without the data");
+            warnings.add("data: " + given.text() + " depends on the folder in which the node is started; write " + path
+                    + ", because a node that is started in another folder would not find its data");
         }
         settings.replace(new Setting(given.key(), path.toString(), given.origin()));
     }
@@ -58,7 +58,8 @@ final class DataPath {
         Path folder = Path.of(home);
         Path path = folder.resolve(rest == null ? "" : rest).normalize();
         if (path.equals(folder.normalize())) {
-            settings.refuse(SettingKeys.DATA, "a folder of its own, for instance " + folder.resolve("muster"));
+            settings.refuse(
+                    SettingKeys.DATA, "a folder that only this node uses, for instance " + folder.resolve("muster"));
         }
         return path;
     }

@@ -8,8 +8,8 @@ import dev.muster.server.storage.StorageException;
  * uses the codes 0 to 5. Codes from 64 on are specific to the server.
  */
 public enum ExitCode {
-    OK(0, "done, or stopped when asked to"),
-    ERROR(1, "something went wrong that has no code of its own"),
+    OK(0, "completed, or stopped as requested"),
+    ERROR(1, "an error without a more specific code"),
     UNREACHABLE(2, "no node of the cluster could be reached"),
     INVALID(3, "wrong arguments or configuration"),
     REFUSED(4, "the registry refused the request"),
@@ -21,7 +21,7 @@ public enum ExitCode {
     FOREIGN_CLUSTER(76, "the data folder or a peer belongs to another cluster"),
     DATA_UNUSABLE(77, "the data folder is damaged; the node has to join again with an empty one"),
     FEATURE_LEVEL(78, "the cluster uses features that this version does not have"),
-    SET_ASIDE(79, "what is in the data folder must not be used again; started again the node joins with an empty one");
+    SET_ASIDE(79, "the data must not be used again; after a restart the node joins with an empty data folder");
 
     private final int code;
     private final String meaning;

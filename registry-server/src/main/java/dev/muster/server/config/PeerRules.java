@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.config;
 
+import dev.muster.config.HostPort;
 import dev.muster.server.config.ServerConfig.Member;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -53,14 +54,14 @@ final class PeerRules {
                 if (ordered && overlap(peer.client(), other.client())) {
                     settings.refuse(
                             SettingKeys.PEERS,
-                            "client ports on one host at least " + (Ports.LAST_OFFSET + 1) + " apart, not " + peer
-                                    + " and " + other);
+                            "client ports on one host with a distance of at least " + (Ports.LAST_OFFSET + 1) + ", not "
+                                    + peer + " and " + other);
                 }
             }
         }
     }
 
-    /** gRPC rejects host names that are invalid in a URI, for instance names with an underscore. */
+    /** Clients in other languages may reject names that are invalid in a URI. */
     private void checkHostNames(List<Member> peers) {
         for (Member peer : peers) {
             if (isValid(peer.client())) {
@@ -69,17 +70,18 @@ final class PeerRules {
             if (peers.size() > 1) {
                 settings.refuse(
                         SettingKeys.PEERS,
-                        "host names of letters, digits, '-' and '.', or no node and no client can call " + peer);
+                        "host names of letters, digits, '-', '_' and '.', or no client can call " + peer);
             } else {
                 warnings.add("peers: no client can call " + peer
-                        + "; write a host name of letters, digits, '-' and '.', or an IP address");
+                        + "; write a host name of letters, digits, '-', '_' and '.', or an IP address");
             }
         }
     }
 
+    /** Docker Compose makes names with an underscore. {@link URI} rejects them, but nodes and clients can use them. */
     private static boolean isValid(HostPort address) {
         try {
-            return new URI("//" + address).getHost() != null;
+            return new URI("//" + address.toString().replace('_', 'a')).getHost() != null;
         } catch (URISyntaxException e) {
             return false;
         }
@@ -91,7 +93,8 @@ final class PeerRules {
 
     private void checkSize(int size) {
         if (size > MAX_PEERS) {
-            settings.refuse(SettingKeys.PEERS, "at most " + MAX_PEERS + " members: each one makes every write slower");
+            settings.refuse(
+                    SettingKeys.PEERS, "at most " + MAX_PEERS + " members, because each one makes every write slower");
         } else if (size % 2 == 0) {
             warnings.add("peers: " + size + " members survive the loss of " + (size - 1) / 2 + ", no more than "
                     + (size - 1) + " would");
@@ -113,8 +116,8 @@ final class PeerRules {
     /** A node that accepts plaintext connections listens on loopback only, unless the operator has allowed more. */
     private void checkLoopbackOnly(ServerConfig config) {
         String expected =
-                "a loopback address, tls.mode=require, or insecure=true: whoever reaches a port without TLS can"
-                        + " read and change the registry; set insecure=true only in a network that you trust";
+                "a loopback address, tls.mode=require, or insecure=true: without TLS, every program that reaches a"
+                        + " port can read and change the registry; set insecure=true only in a network that you trust";
         if (settings.usable(SettingKeys.LISTEN) && !config.listen().isLoopback()) {
             settings.refuse(SettingKeys.LISTEN, expected);
         } else if (settings.usable(SettingKeys.ADVERTISE) && !HostPort.isLoopback(config.advertise())) {

@@ -5,8 +5,8 @@ package dev.muster.server.config;
 public final class Ports {
     static final int RAFT_OFFSET = 1;
     public static final int HTTP_OFFSET = 2;
-    /** Reserved for a DNS port. */
-    static final int LAST_OFFSET = 3;
+    static final int DNS_OFFSET = 3;
+    static final int LAST_OFFSET = DNS_OFFSET;
 
     static final int MAX = 65_535;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.config;
 
+import dev.muster.config.HostPort;
 import dev.muster.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,9 +17,11 @@ import java.util.Optional;
  * @param advertise the host at which other nodes reach this node
  * @param cluster the cluster name, equal on all nodes
  * @param peers the initial members of the cluster, this node included, ordered by name
+ * @param standby the client ports of the nodes of the standby site; empty if there is none
  * @param insecure whether the operator allows unencrypted connections from other machines
  * @param tls how connections are encrypted
  * @param http the HTTP port
+ * @param bridges which clients of other registries the node serves
  * @param requestsPerSecond how many calls and writes the node accepts from one caller in a second
  * @param preset the preset that supplies the default timeouts
  * @param electionTimeout a follower starts an election after this time to twice this time without contact to a leader
@@ -35,9 +38,11 @@ public record ServerConfig(
         String advertise,
         String cluster,
         List<Member> peers,
+        List<HostPort> standby,
         boolean insecure,
         Tls tls,
         Http http,
+        Bridges bridges,
         int requestsPerSecond,
         Preset preset,
         Duration electionTimeout,
@@ -47,9 +52,10 @@ public record ServerConfig(
         Events events,
         Expiry expiry) {
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public ServerConfig {
         peers = List.copyOf(peers);
+        standby = List.copyOf(standby);
     }
 
     /** The entry of this node in {@code peers}. */
@@ -73,6 +79,11 @@ public record ServerConfig(
     /** The address on which the HTTP port listens. */
     public HostPort listenHttp() {
         return listen.plus(Ports.HTTP_OFFSET);
+    }
+
+    /** The address on which the DNS port listens. */
+    public HostPort listenDns() {
+        return listen.plus(Ports.DNS_OFFSET);
     }
 
     /**
@@ -122,6 +133,9 @@ public record ServerConfig(
             hosts = List.copyOf(hosts);
         }
     }
+
+    /** Whether the node serves clients of Eureka, programs that read from Consul, DNS, and clients of xDS. */
+    public record Bridges(boolean eureka, boolean consul, boolean dns, boolean xds) {}
 
     /**
      * The conditions for writing a snapshot. One of them is sufficient. All count from the last snapshot.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.config;
 
+import dev.muster.server.config.ServerConfig.Bridges;
 import dev.muster.server.config.ServerConfig.Events;
 import dev.muster.server.config.ServerConfig.Expiry;
 import dev.muster.server.config.ServerConfig.Http;
@@ -77,12 +78,18 @@ public final class ServerConfigLoader {
                 settings.get(SettingKeys.ADVERTISE),
                 settings.get(SettingKeys.CLUSTER),
                 peers,
+                optional(SettingKeys.STANDBY).orElse(List.of()),
                 settings.get(SettingKeys.INSECURE),
                 new TlsSettings(settings).read(node),
                 new Http(
                         settings.get(SettingKeys.HTTP),
                         optional(SettingKeys.HTTP_HOSTS).orElse(List.of()),
                         optional(SettingKeys.HTTP_MONITORING)),
+                new Bridges(
+                        onHttpPort(SettingKeys.EUREKA),
+                        onHttpPort(SettingKeys.CONSUL),
+                        settings.get(SettingKeys.DNS),
+                        settings.get(SettingKeys.XDS)),
                 settings.get(SettingKeys.LIMIT_REQUESTS),
                 preset,
                 settings.get(SettingKeys.ELECTION_TIMEOUT),
@@ -103,6 +110,15 @@ public final class ServerConfigLoader {
                         settings.get(SettingKeys.EXPIRY_HOLD)));
         new PeerRules(settings, warnings).check(config, self);
         return config;
+    }
+
+    /** Reads the setting of a bridge that needs the HTTP port. */
+    private boolean onHttpPort(SettingKey<Boolean> bridge) {
+        boolean enabled = settings.get(bridge);
+        if (enabled && !settings.get(SettingKeys.HTTP)) {
+            warnings.add(bridge.name() + ": on has no effect without the HTTP port; set http to on");
+        }
+        return enabled;
     }
 
     private <T> Optional<T> optional(SettingKey<T> key) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.config;
 
+import dev.muster.config.HostPort;
 import dev.muster.config.Values;
 import dev.muster.server.config.ServerConfig.Member;
 import java.nio.file.Path;
@@ -11,24 +12,35 @@ import java.util.List;
 final class SettingKeys {
     static final SettingKey<String> NODE =
             SettingKey.of("node", "the name of this node, one of peers", "n1", SettingParsers::name);
-    static final SettingKey<Path> DATA = SettingKey.of(
-            "data", "the folder for all that must not be lost", "/var/lib/muster", SettingParsers::folder);
+    static final SettingKey<Path> DATA =
+            SettingKey.of("data", "the folder for all data of the node", "/var/lib/muster", SettingParsers::folder);
     static final SettingKey<List<Member>> PEERS = SettingKey.of(
             "peers",
-            "the first members, name=host:port of the client port, this node among them",
+            "the first members, including this node: name=host:port of the client port",
             "n1=127.0.0.1:7440",
             SettingParsers::members);
     static final SettingKey<HostPort> LISTEN = SettingKey.of(
             "listen",
-            "host:port of the client port; Raft listens on the next one, HTTP on the one after it",
+            "host:port of the client port; Raft, HTTP and DNS listen on the next ones",
             "127.0.0.1:7440",
-            HostPort::parse);
+            SettingParsers::address);
     static final SettingKey<String> ADVERTISE = SettingKey.of(
-            "advertise", "the host under which others reach this node", "127.0.0.1", SettingParsers::host);
+            "advertise",
+            "the host name or IP address at which others reach this node",
+            "127.0.0.1",
+            SettingParsers::host);
     static final SettingKey<String> CLUSTER = SettingKey.withDefault(
-            "cluster", "the name that all nodes of the cluster agree on", "muster", SettingParsers::name);
+            "cluster", "the name of the cluster, equal on all nodes", "muster", SettingParsers::name);
+    static final SettingKey<List<HostPort>> STANDBY = SettingKey.of(
+            "standby",
+            "the client ports of the nodes of the standby site; the node ends if that site has taken over",
+            "10.1.0.1:7440",
+            SettingParsers::addresses);
     static final SettingKey<Boolean> INSECURE = SettingKey.withDefault(
-            "insecure", "accept plain text off loopback, in a network that you trust", "false", Values::bool);
+            "insecure",
+            "allow connections from other hosts without TLS, in a network that you trust",
+            "false",
+            Values::bool);
     static final SettingKey<TlsMode> TLS_MODE = SettingKey.withDefault(
             "tls.mode",
             "which connections are encrypted: off, allow, prefer or require",
@@ -54,9 +66,23 @@ final class SettingKeys {
             "http.monitoring",
             "host:port of a further port without TLS, only for probes and metrics",
             "0.0.0.0:7490",
-            HostPort::parse);
+            SettingParsers::address);
+    static final SettingKey<Boolean> EUREKA = SettingKey.withDefault(
+            "eureka", "clients of Eureka on the HTTP port, on or off", "off", SettingParsers::onOrOff);
+    static final SettingKey<Boolean> CONSUL = SettingKey.withDefault(
+            "consul",
+            "programs that read services from Consul on the HTTP port, on or off",
+            "off",
+            SettingParsers::onOrOff);
+    static final SettingKey<Boolean> DNS =
+            SettingKey.withDefault("dns", "the DNS port, on or off", "off", SettingParsers::onOrOff);
+    static final SettingKey<Boolean> XDS = SettingKey.withDefault(
+            "xds", "gRPC clients that find services by xDS, on or off", "off", SettingParsers::onOrOff);
     static final SettingKey<Integer> LIMIT_REQUESTS = SettingKey.withDefault(
-            "limit.requests", "calls and writes a second of one caller", "100000", Values.number(10, 1_000_000));
+            "limit.requests",
+            "maximum number of calls and writes per second of one caller",
+            "100000",
+            Values.number(10, 1_000_000));
     static final SettingKey<Preset> PRESET = SettingKey.withDefault(
             "preset",
             "the network between the nodes: local, lan or wan",
@@ -64,7 +90,7 @@ final class SettingKeys {
             Values.oneOf(Preset.class));
     static final SettingKey<Duration> ELECTION_TIMEOUT = SettingKey.of(
             "election.timeout",
-            "a follower that heard no leader for this long, to twice this long, tries to lead",
+            "a follower without contact to a leader starts an election after this time, or up to twice as long",
             "500ms",
             Values.duration(Duration.ofMillis(100), Duration.ofSeconds(30)));
     static final SettingKey<Integer> SNAPSHOT_ENTRIES = SettingKey.withDefault(
@@ -84,14 +110,14 @@ final class SettingKeys {
             Values.duration(Duration.ofSeconds(1), Duration.ofDays(1)));
     static final SettingKey<Long> LOG_KEEP_BYTES = SettingKey.withDefault(
             "log.keep-bytes",
-            "log kept below the older snapshot, for nodes that were away for a moment",
+            "size of the log before the older snapshot that is kept for members with a short outage",
             "64MiB",
             Values.size(0, 1L << 40));
     static final SettingKey<Long> LOG_SEGMENT = SettingKey.withDefault(
-            "log.segment", "size at which a new log file is begun", "4MiB", Values.size(64L << 10, 1L << 30));
+            "log.segment", "maximum size of a log file", "4MiB", Values.size(64L << 10, 1L << 30));
     static final SettingKey<Long> DISK_RESERVE = SettingKey.withDefault(
             "disk.reserve",
-            "kept free on the disk of the data folder; with less the node takes no writes",
+            "free space on the disk of the data folder below which the node rejects writes",
             "256MiB",
             Values.size(1L << 20, 1L << 40));
     static final SettingKey<Duration> EVENTS_KEEP_AGE = SettingKey.withDefault(
@@ -101,17 +127,17 @@ final class SettingKeys {
             Values.duration(Duration.ofMinutes(1), Duration.ofDays(3_650)));
     static final SettingKey<Integer> EVENTS_KEEP_COUNT = SettingKey.withDefault(
             "events.keep-count",
-            "events beyond so many are deleted, oldest first",
+            "maximum number of events in files; the oldest are deleted first",
             "1000000",
             Values.number(1_000, 100_000_000));
     static final SettingKey<Long> EVENTS_KEEP_BYTES = SettingKey.withDefault(
             "events.keep-bytes",
-            "events beyond so many bytes of files are deleted, oldest first",
+            "maximum size of all event files; the oldest events are deleted first",
             "512MiB",
             Values.size(1L << 20, 1L << 40));
     static final SettingKey<Integer> EXPIRY_BUDGET_PERCENT = SettingKey.withDefault(
             "expiry.budget-percent",
-            "share of a service's instances that may expire in one window; 100: no budget",
+            "percentage of the instances of a service that may expire in one window; 100: no limit",
             "50",
             Values.number(1, 100));
     static final SettingKey<Integer> EXPIRY_MIN_INSTANCES = SettingKey.withDefault(
@@ -121,12 +147,12 @@ final class SettingKeys {
             Values.number(1, 1_000_000));
     static final SettingKey<Duration> EXPIRY_WINDOW = SettingKey.withDefault(
             "expiry.window",
-            "how long one window of the expiry budget is",
+            "length of a window of the expiry budget",
             "30s",
             Values.duration(Duration.ofSeconds(1), Duration.ofHours(24)));
     static final SettingKey<Duration> EXPIRY_HOLD = SettingKey.withDefault(
             "expiry.hold",
-            "how long an instance over the budget stays listed",
+            "time for which an instance above the budget stays listed",
             "1m",
             Values.duration(Duration.ofSeconds(1), Duration.ofHours(24)));
 
@@ -137,6 +163,7 @@ final class SettingKeys {
             LISTEN,
             ADVERTISE,
             CLUSTER,
+            STANDBY,
             INSECURE,
             TLS_MODE,
             TLS_CA,
@@ -145,6 +172,10 @@ final class SettingKeys {
             HTTP,
             HTTP_HOSTS,
             HTTP_MONITORING,
+            EUREKA,
+            CONSUL,
+            DNS,
+            XDS,
             LIMIT_REQUESTS,
             PRESET,
             ELECTION_TIMEOUT,
@@ -164,7 +195,7 @@ final class SettingKeys {
 
     /** The path of the configuration file. Not allowed in the file itself. */
     static final SettingKey<Path> CONFIG = SettingKey.of(
-            "config", "a YAML file with any of the other keys", "/etc/muster/muster.yaml", SettingParsers::folder);
+            "config", "a YAML file with other settings", "/etc/muster/muster.yaml", SettingParsers::folder);
 
     private SettingKeys() {}
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.config;
 
+import dev.muster.config.HostPort;
 import dev.muster.server.config.ServerConfig.Member;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -28,6 +29,30 @@ public final class SettingParsers {
 
     static String host(String text) {
         return matching(HOST, text, "a DNS name or an IP address, without a port");
+    }
+
+    /** Parses the address of a client port. The ports after it belong to the node, too. */
+    static HostPort address(String text) {
+        HostPort address = HostPort.parse(text);
+        int highest = Ports.MAX - Ports.LAST_OFFSET;
+        if (address.port() < 1 || address.port() > highest) {
+            throw new IllegalArgumentException(
+                    "a port from 1 to " + highest + ": those up to +" + Ports.LAST_OFFSET + " belong to the node, too");
+        }
+        return address;
+    }
+
+    /** Parses a comma-separated list of client ports. An empty text is an empty list. */
+    static List<HostPort> addresses(String text) {
+        List<HostPort> addresses = new ArrayList<>();
+        for (String part : text.isBlank() ? new String[0] : text.split(",", -1)) {
+            try {
+                addresses.add(address(part.strip()));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("in '" + part.strip() + "': " + e.getMessage(), e);
+            }
+        }
+        return List.copyOf(addresses);
     }
 
     /** Parses a comma-separated list of host names. */
@@ -66,7 +91,7 @@ public final class SettingParsers {
                                 + part.strip());
             }
             try {
-                members.add(new Member(name(sides[0]), HostPort.parse(sides[1])));
+                members.add(new Member(name(sides[0]), address(sides[1])));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("in " + part.strip() + ": " + e.getMessage(), e);
             }

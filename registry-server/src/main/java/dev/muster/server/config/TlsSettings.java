@@ -6,6 +6,7 @@ import dev.muster.tls.CertificateNames;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads the settings for TLS and checks the files that they name. Confined to one thread. */
@@ -34,11 +35,12 @@ final class TlsSettings {
 
     private void checkFiles(TlsFiles files, String node) {
         try {
-            String owner = CertificateNames.node(
-                            TlsCredentials.loadNode(files).chain().get(0))
-                    .orElse("");
-            if (!owner.equals(node)) {
-                settings.refuse(SettingKeys.TLS_CERT, "the certificate of node " + node + ", not of " + owner);
+            List<String> owners = CertificateNames.nodes(
+                    TlsCredentials.loadNode(files).chain().get(0));
+            if (!owners.contains(node)) {
+                settings.refuse(
+                        SettingKeys.TLS_CERT,
+                        "the certificate of node " + node + ", not of " + String.join(", ", owners));
             }
         } catch (IOException e) {
             settings.refuse(SettingKeys.TLS_CERT, "usable TLS files; " + FileProblem.text(e));

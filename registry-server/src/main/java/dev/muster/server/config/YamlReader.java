@@ -92,13 +92,14 @@ final class YamlReader {
         if (value instanceof SequenceNode sequence) {
             for (Node item : sequence.getValue()) {
                 if (!(item instanceof ScalarNode scalar)) {
-                    problems.add(key + ": a list of something else (expected: a list of words)", origin(item));
+                    problems.add(
+                            key + ": a list with other things than words (expected: a list of words)", origin(item));
                     continue;
                 }
                 items.add(scalar.getValue());
             }
         } else {
-            problems.add(key + ": has keys of its own (expected: one value)", origin(value));
+            problems.add(key + ": contains further keys (expected: one value)", origin(value));
         }
         return String.join(",", items);
     }

@@ -5,6 +5,7 @@ import dev.muster.core.Limits;
 import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.internal.v1.IdentifyResponse;
 import dev.muster.internal.v1.JoinRequest;
+import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.storage.DataFolder;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -194,9 +194,9 @@ public final class Founding {
         } else if (!folder.backupFingerprint().isEmpty()) {
             throw new StorageException(
                     Kind.FOREIGN,
-                    "this node was given a backup to begin a new cluster with, but its peer " + member.getNode()
+                    "this node has a backup for a new cluster, but its peer " + member.getNode()
                             + " is a member of cluster " + member.getClusterName()
-                            + " already; stop that one, or empty this data folder to join it");
+                            + "; stop that cluster, or empty this data folder to join it");
         } else {
             progress.accept("cluster " + member.getClusterName() + " exists; requesting admission as " + self.node()
                     + " with storage id " + self.storageId());
@@ -294,7 +294,7 @@ public final class Founding {
                         && !addresses.subList(i + 1, addresses.size()).contains(leader)) {
                     addresses.add(leader);
                 }
-                messages.waiting("for admission: " + rootOf(e).getMessage());
+                messages.waiting("for admission: " + Failures.unwrap(e).getMessage());
             } catch (TimeoutException e) {
                 messages.waiting("for admission: " + addresses.get(i) + " does not answer");
             }
@@ -303,15 +303,10 @@ public final class Founding {
     }
 
     private static String leaderNamedBy(Throwable e) {
-        return rootOf(e) instanceof ReplicaException refused && refused.error().getReason() == Reason.REASON_NOT_LEADER
+        return Failures.unwrap(e) instanceof ReplicaException refused
+                        && refused.error().getReason() == Reason.REASON_NOT_LEADER
                 ? refused.error().getLeader()
                 : "";
-    }
-
-    private static Throwable rootOf(Throwable e) {
-        return (e instanceof CompletionException || e instanceof ExecutionException) && e.getCause() != null
-                ? rootOf(e.getCause())
-                : e;
     }
 
     private static Peer peer(dev.muster.internal.v1.Peer peer) {

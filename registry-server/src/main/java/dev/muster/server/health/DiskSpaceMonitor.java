@@ -37,13 +37,13 @@ final class DiskSpaceMonitor {
     DiskSpace.Measurement check() {
         DiskSpace.Measurement space = disk.measure();
         if (space.isExhausted()) {
-            node.end(space + "; started again it waits for room, and goes on by itself");
+            node.end(space + "; after a restart the node waits until half of disk.reserve is free");
         } else if (space.isLow()) {
             reactToLowSpace(space);
         } else if (low && space.isAmple()) {
             low = false;
             node.rejectWrites(Optional.empty());
-            node.report("there is room again: " + space);
+            node.report("enough space is free again: " + space);
         }
         return space;
     }
@@ -51,8 +51,8 @@ final class DiskSpaceMonitor {
     private void reactToLowSpace(DiskSpace.Measurement space) {
         if (!low) {
             low = true;
-            node.rejectWrites(Optional.of(space + "; writes go on by themselves when there is room"));
-            node.report(space + "; this node takes no writes and leads only if no other can");
+            node.rejectWrites(Optional.of(space + "; the node accepts writes again when enough space is free"));
+            node.report(space + "; this node rejects writes and leads only if no other member can");
         }
         leadership.transferIfLeading();
     }

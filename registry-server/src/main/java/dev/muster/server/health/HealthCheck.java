@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.health;
 
+import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.ReplicaException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,8 +63,7 @@ final class HealthCheck {
     }
 
     private static @Nullable String reason(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Failures.unwrap(failure);
         return cause instanceof ReplicaException refused ? refused.error().getMessage() : cause.getMessage();
     }
 

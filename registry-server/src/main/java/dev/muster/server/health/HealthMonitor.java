@@ -66,7 +66,7 @@ public final class HealthMonitor implements AutoCloseable {
         this.node = node;
         this.loop = new ThreadEventLoop("watch-self", failures);
         this.diskLoop = new ThreadEventLoop("watch-disk", failures);
-        this.peers = new PeerMonitor(node.replica, node.calls, node.replica.portPinger(), node.reports::add);
+        this.peers = new PeerMonitor(node.replica, node.calls, node.replica::newestPing, node.reports::add);
     }
 
     /**
@@ -89,7 +89,7 @@ public final class HealthMonitor implements AutoCloseable {
         SelfProbe selfProbe = new SelfProbe(
                 List.of(
                         new HealthCheck(
-                                "the disk of " + node.config.data() + " has taken no write",
+                                "the disk of " + node.config.data() + " has not completed a write",
                                 () -> CompletableFuture.runAsync(diskProbe::run, diskLoop)
                                         .thenRun(() -> node.health.setDiskMillis(diskProbe.latencyMillis()))),
                         new HealthCheck("this node has not answered at " + address, () -> node.calls.status(address))),
@@ -131,7 +131,6 @@ public final class HealthMonitor implements AutoCloseable {
     public void close() {
         loop.close();
         diskLoop.close();
-        peers.close();
     }
 
     /** Applies the decisions of the checks to the components of the node. */
@@ -142,7 +141,7 @@ public final class HealthMonitor implements AutoCloseable {
         }
 
         @Override
-        public void setGrey(Optional<String> reason) {
+        public void setDegraded(Optional<String> reason) {
             node.health.setDegraded(reason);
         }
 

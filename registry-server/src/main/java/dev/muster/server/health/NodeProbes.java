@@ -15,16 +15,24 @@ import java.util.function.Supplier;
  * <p>A node is ready in the same cases as in {@code muster status}, with one exception: the nodes of a new cluster are ready
  * before the first election. Kubernetes may start a node only when the one before is ready, and may publish addresses of
  * ready nodes only, but all nodes have to meet to found the cluster. As soon as the cluster has committed anything, the
- * exception ends: a rolling update must wait until a restarted node has caught up.
+ * exception ends: a rolling update must wait until a restarted node has caught up. It does not apply to a node without peers.
  */
 public final class NodeProbes implements Probes {
     private final NodeHealth health;
+    private final boolean hasPeers;
     private final Supplier<Identity> identity;
     private final Supplier<Optional<Replica>> replica;
 
-    /** {@code replica} returns an empty value until the replica of the node has started. */
-    public NodeProbes(NodeHealth health, Supplier<Identity> identity, Supplier<Optional<Replica>> replica) {
+    /**
+     * Creates the probes.
+     *
+     * @param hasPeers whether the configuration of the node names other nodes
+     * @param replica returns an empty value until the replica of the node has started
+     */
+    public NodeProbes(
+            NodeHealth health, boolean hasPeers, Supplier<Identity> identity, Supplier<Optional<Replica>> replica) {
         this.health = health;
+        this.hasPeers = hasPeers;
         this.identity = identity;
         this.replica = replica;
     }
@@ -45,13 +53,14 @@ public final class NodeProbes implements Probes {
     }
 
     private Check clusterBeforeStart() {
-        boolean isNew = identity.get().phase() == Identity.Phase.FORMATTED;
+        boolean isNew = hasPeers && identity.get().phase() == Identity.Phase.FORMATTED;
         return new Check(
                 "cluster", isNew, isNew ? "the node waits for its peers to found a cluster" : "the node is starting");
     }
 
     private Check cluster(Replica started) {
-        if (identity.get().phase() == Identity.Phase.MEMBER
+        if (hasPeers
+                && identity.get().phase() == Identity.Phase.MEMBER
                 && started.progress().commitIndex() == 0) {
             return new Check("cluster", true, "the new cluster has not elected a leader yet");
         }

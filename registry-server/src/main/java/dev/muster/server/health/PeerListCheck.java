@@ -34,7 +34,7 @@ public final class PeerListCheck {
         if (!names.equals(configured)) {
             warn.accept("`peers` names " + String.join(", ", configured) + ", but the members are "
                     + String.join(", ", names)
-                    + "; `peers` says only where members are: correct it, or change the members with 'muster members'");
+                    + "; `peers` does not change the members: correct it, or change the members with 'muster members'");
         }
     }
 

@@ -3,16 +3,17 @@ package dev.muster.server.health;
 
 import dev.muster.server.health.MemberProbe.Probe;
 import dev.muster.server.peer.PeerCalls;
-import dev.muster.server.raft.RaftPortPinger;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.v1.StatusResponse;
 import dev.muster.v1.UnreachablePort;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  * Checks the other members and the links to them: client port, Raft port, packet loss and log replication. Only the
  * leader reports failures that every node detects. Confined to one thread.
  */
-final class PeerMonitor implements AutoCloseable {
+final class PeerMonitor {
     /** The newest observations of one member. */
     private static final class Observations {
         private final RoundTrips roundTrips = new RoundTrips();
@@ -30,7 +31,7 @@ final class PeerMonitor implements AutoCloseable {
 
     private final Replica replica;
     private final PeerCalls calls;
-    private final RaftPortPinger ports;
+    private final Function<Peer, CompletableFuture<Duration>> raftPings;
     private final Map<Peer, Observations> members = new ConcurrentHashMap<>();
 
     private final MemberProbe clientPorts;
@@ -38,11 +39,20 @@ final class PeerMonitor implements AutoCloseable {
     private final MemberProbe packetLoss;
     private final MemberProbe logReplication;
 
-    /** {@code report} writes a text to the log of this node and to the event log of the cluster. */
-    PeerMonitor(Replica replica, PeerCalls calls, RaftPortPinger ports, Consumer<String> report) {
+    /**
+     * Creates a monitor that has not run yet.
+     *
+     * @param raftPings returns the newest ping of a member's Raft port, with the round-trip time
+     * @param report writes a text to the log of this node and to the event log of the cluster
+     */
+    PeerMonitor(
+            Replica replica,
+            PeerCalls calls,
+            Function<Peer, CompletableFuture<Duration>> raftPings,
+            Consumer<String> report) {
         this.replica = replica;
         this.calls = calls;
-        this.ports = ports;
+        this.raftPings = raftPings;
         String self = replica.node();
         this.clientPorts = new MemberProbe(
                 "HOST_GREY",
@@ -122,7 +132,7 @@ final class PeerMonitor implements AutoCloseable {
     }
 
     private CompletableFuture<?> ping(Peer peer) {
-        return ports.ping(peer.raftAddress()).thenAccept(observations(peer).roundTrips::add);
+        return raftPings.apply(peer).thenAccept(observations(peer).roundTrips::add);
     }
 
     private CompletableFuture<?> checkRoundTrips(Peer peer) {
@@ -164,10 +174,5 @@ final class PeerMonitor implements AutoCloseable {
                 .setAddress(address)
                 .setRaft(raft)
                 .build();
-    }
-
-    @Override
-    public void close() {
-        ports.close();
     }
 }

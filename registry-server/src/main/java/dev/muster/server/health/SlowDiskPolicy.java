@@ -65,8 +65,9 @@ final class SlowDiskPolicy {
                 && fastest.get().getValue() * MIN_SPEEDUP <= own;
         if (slow) {
             if (!reported) {
-                report.accept("HOST_GREY: the disk takes " + own + " ms for a small write, that of "
-                        + fastest.get().getKey() + " " + fastest.get().getValue() + " ms; leadership goes there");
+                report.accept("HOST_GREY: the disk needs " + own + " ms for a small write, that of "
+                        + fastest.get().getKey() + " " + fastest.get().getValue()
+                        + " ms; the leadership is transferred to that node");
             }
             leadership.transferIfLeading(fastest.get().getKey());
         }

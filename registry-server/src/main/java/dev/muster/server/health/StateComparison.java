@@ -141,7 +141,7 @@ final class StateComparison {
     private void leave(StateHashAt own, long majorityHash, List<MemberHashes> majority) {
         left = true;
         node.leave(
-                "state differs: at index %d of the log it is %016x on %s and %016x on the majority, %s; the node ends"
+                "state differs: at index %d of the log it is %016x on %s and %016x on the majority, %s; the node stops"
                                 .formatted(
                                         own.index(),
                                         own.hash(),
@@ -150,7 +150,7 @@ final class StateComparison {
                                         majority.stream()
                                                 .map(other -> other.member().node())
                                                 .collect(Collectors.joining(", ")))
-                        + ", and started again it joins with an empty data folder");
+                        + ", and after a restart it joins with an empty data folder");
     }
 
     /** Compares the hashes at the newest log index for which both nodes have one. Reports the first difference. */

@@ -204,13 +204,13 @@ final class EventFiles {
                 remove(opened.segment());
             }
         } catch (DamagedSegmentException damage) {
-            report.accept(damage.getMessage() + "; the file is dropped, its events are fetched from another node");
+            report.accept(damage.getMessage() + "; the file is deleted and its events are fetched from another node");
             deleteRecursively(file);
         }
     }
 
     private void repair(Segment segment, DamagedSegmentException damage) throws IOException {
-        report.accept(damage.getMessage() + "; what follows in the file is cut off and fetched from another node");
+        report.accept(damage.getMessage() + "; the rest of the file is deleted and fetched from another node");
         segment.truncate(damage.sequence());
         if (segment.count() == 0) {
             remove(segment);

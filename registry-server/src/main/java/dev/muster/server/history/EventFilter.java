@@ -31,6 +31,7 @@ final class EventFilter {
                 && (types.isEmpty() || types.contains(event.getType()))
                 && (filter.getActor().isEmpty() || filter.getActor().equals(event.getActor()))
                 && (filter.getLease() == 0 || filter.getLease() == event.getLease())
+                && matchesHost(event)
                 && matchesKey(event);
     }
 
@@ -51,6 +52,12 @@ final class EventFilter {
 
     private boolean matchesTime(Event event) {
         return event.getTimeMillis() >= filter.getFromMillis() && !isPast(event, false);
+    }
+
+    private boolean matchesHost(Event event) {
+        return filter.getHost().isEmpty()
+                || event.getPast().getInstance().getEndpointsList().stream()
+                        .anyMatch(endpoint -> endpoint.getHost().equalsIgnoreCase(filter.getHost()));
     }
 
     private boolean matchesKey(Event event) {

@@ -9,6 +9,7 @@ import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.task.EventLoop;
+import dev.muster.v1.Event;
 import dev.muster.v1.ListEventsRequest;
 import dev.muster.v1.ListEventsResponse;
 import dev.muster.v1.Moment;
@@ -31,8 +32,8 @@ import java.util.function.Supplier;
  * nodes.
  *
  * <p>Each job has its own class: {@link EventStore} writes the files, {@link EventReader} reads events, {@link
- * EventPage} answers a list request, {@link EventTails} feeds the subscribers, and {@link PastStates} computes past
- * states. All of them are confined to the event loop, which may do I/O.
+ * EventPage} answers a list request, {@link RecentEvents} searches everything that is retained, {@link EventTails} feeds
+ * the subscribers, and {@link PastStates} computes past states. All of them are confined to the event loop, which may do I/O.
  *
  * <p>Thread-safe. No method except {@link #close()} blocks.
  */
@@ -55,12 +56,11 @@ public final class EventHistory implements AutoCloseable {
                     Optional.empty(),
                     Retention.DEFAULT,
                     (address, request) -> CompletableFuture.failedFuture(
-                            ReplicaException.of(Reason.REASON_UNAVAILABLE, "this node stands alone")),
+                            ReplicaException.of(Reason.REASON_UNAVAILABLE, "this node has no other members")),
                     text -> {});
         }
     }
 
-    private final Replica replica;
     private final Consumer<String> reports;
     private final EventLoop loop;
     private final PendingEvents pending = new PendingEvents();
@@ -69,11 +69,11 @@ public final class EventHistory implements AutoCloseable {
     private final EventReader reader;
     private final EventTails tails;
     private final PastStates pastStates;
+    private final RecentEvents recent;
     /** Whether the loop already has a task that writes and delivers the pending events. */
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
     private EventHistory(Replica replica, Options options, EventLoop loop) {
-        this.replica = replica;
         this.reports = options.reports();
         this.loop = loop;
         RemoteEvents remote = new RemoteEvents(replica, options.peers());
@@ -82,6 +82,7 @@ public final class EventHistory implements AutoCloseable {
         this.reader = new EventReader(local, remote, loop);
         this.tails = new EventTails(local, reader, loop);
         this.pastStates = new PastStates(replica, local, reader, loop);
+        this.recent = new RecentEvents(local, reader, loop);
     }
 
     /** Records the events of the replica from now on. The event loop must allow I/O. */
@@ -112,6 +113,14 @@ public final class EventHistory implements AutoCloseable {
     }
 
     /**
+     * Returns the newest retained events that match a valid filter, at most {@value RecentEvents#MAX_EVENTS}, the newest one
+     * first. They have no previous values, except those that removed an instance.
+     */
+    public CompletableFuture<List<Event>> newest(dev.muster.v1.EventFilter filter) {
+        return onLoop(() -> recent.find(filter));
+    }
+
+    /**
      * Returns a state with the instances of a past moment. The rest of the state is not from that moment. The caller
      * has validated the moment and waited for the requested freshness. Fails with NOT_RETAINED if no node has all
      * events since then.
@@ -134,9 +143,7 @@ public final class EventHistory implements AutoCloseable {
     @Override
     public void close() {
         CompletableFuture<Void> ended = onLoop(() -> {
-            tails.endAll(ReplicaException.of(
-                            Reason.REASON_UNAVAILABLE, "node " + replica.node() + " stops; go on at another one")
-                    .error());
+            tails.endAll(ReplicaException.nodeStops().error());
             return CompletableFuture.completedFuture(null);
         });
         try {
@@ -144,7 +151,7 @@ public final class EventHistory implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            reports.accept("feeds of events were cut off at the end: " + e);
+            reports.accept("streams of events did not end in time: " + e);
         }
     }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.history;
 
+import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.Event;
 import dev.muster.v1.Reason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -46,11 +46,7 @@ final class EventReader {
 
     /** Returns the exception with which {@link #read} failed, without the wrapper that the future adds. */
     static Throwable causeOf(@Nullable Throwable failure) {
-        if (failure == null) {
-            return new IllegalStateException("no events");
-        }
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
+        return failure == null ? new IllegalStateException("no events") : Failures.unwrap(failure);
     }
 
     static boolean isNotRetained(Throwable cause) {
@@ -65,12 +61,12 @@ final class EventReader {
         if (!answer.complete()) {
             throw ReplicaException.of(
                     Reason.REASON_UNAVAILABLE,
-                    "event " + required + " is with none of the nodes that answered (" + retained + answer.retained()
-                            + "); try again when all run");
+                    "event " + required + " is not on any of the nodes that answered (" + retained + answer.retained()
+                            + "); try again when all nodes run");
         }
         throw ReplicaException.of(
                 Reason.REASON_NOT_RETAINED,
-                "event " + required + " is not kept any more (" + retained + answer.retained()
-                        + "); begin with one that is");
+                "event " + required + " is not retained any more (" + retained + answer.retained()
+                        + "); start with an event that is retained");
     }
 }

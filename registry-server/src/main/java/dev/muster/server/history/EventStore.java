@@ -52,7 +52,8 @@ final class EventStore {
         }
         if (current == null) {
             throw ReplicaException.of(
-                    Reason.REASON_UNAVAILABLE, "node " + replica.node() + " has no part in a cluster yet; try again");
+                    Reason.REASON_UNAVAILABLE,
+                    "node " + replica.node() + " is not a member of a cluster yet; try again");
         }
         return current;
     }
@@ -113,7 +114,7 @@ final class EventStore {
                 && attempt(() -> write(options.folder().get(), current, state.events(), applied));
         if (written && failing) {
             failing = false;
-            options.reports().accept("the files of events can be written again");
+            options.reports().accept("the event files can be written again");
         }
     }
 
@@ -196,7 +197,8 @@ final class EventStore {
             if (!failing) {
                 failing = true;
                 options.reports()
-                        .accept("the files of events cannot be written or read, only the newest are kept: " + failure);
+                        .accept("the event files cannot be written or read, so only the newest events are available: "
+                                + failure);
             }
             return false;
         }

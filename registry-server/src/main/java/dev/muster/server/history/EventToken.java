@@ -4,9 +4,8 @@ package dev.muster.server.history;
 import com.google.common.io.BaseEncoding;
 import com.google.protobuf.ByteString;
 import dev.muster.core.Rejection;
-import dev.muster.core.hash.Fingerprint;
+import dev.muster.core.hash.OpaqueToken;
 import dev.muster.v1.Reason;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,19 +14,12 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 final class EventToken {
-    private static final byte FORMAT = 1;
-    private static final int SIZE = 1 + 3 * Long.BYTES;
     private static final BaseEncoding TEXT = BaseEncoding.base64Url().omitPadding();
 
     private EventToken() {}
 
     static ByteString encode(Epoch epoch, long sequence) {
-        ByteBuffer bytes = ByteBuffer.allocate(SIZE)
-                .put(FORMAT)
-                .putLong(epoch.fingerprint())
-                .putLong(sequence)
-                .putLong(Fingerprint.mix(FORMAT, epoch.fingerprint(), sequence));
-        return ByteString.copyFrom(bytes.flip());
+        return OpaqueToken.encode(new long[] {epoch.fingerprint(), sequence});
     }
 
     static String encodeText(Epoch epoch, long sequence) {
@@ -36,21 +28,14 @@ final class EventToken {
 
     /** Returns the sequence in the token. Throws a {@link Rejection} if the token is invalid or of another epoch. */
     static long decode(String field, ByteString token, Epoch epoch) {
-        ByteBuffer bytes = token.asReadOnlyByteBuffer();
-        if (token.size() == SIZE && bytes.get() == FORMAT) {
-            long fingerprint = bytes.getLong();
-            long sequence = bytes.getLong();
-            if (bytes.getLong() == Fingerprint.mix(FORMAT, fingerprint, sequence)) {
-                if (fingerprint != epoch.fingerprint()) {
-                    throw Rejection.of(
-                            Reason.REASON_WRONG_CLUSTER,
-                            field + ": of another cluster or epoch than this one, " + epoch.clusterId()
-                                    + "; begin anew without it");
-                }
-                return sequence;
-            }
+        long[] numbers = OpaqueToken.decode(token, 2).orElseThrow(() -> invalid(field, null));
+        if (numbers[0] != epoch.fingerprint()) {
+            throw Rejection.of(
+                    Reason.REASON_WRONG_CLUSTER,
+                    field + ": of another cluster or epoch than this one, " + epoch.clusterId()
+                            + "; start again without a token");
         }
-        throw invalid(field, null);
+        return numbers[1];
     }
 
     static long decodeText(String field, String token, Epoch epoch) {
@@ -63,6 +48,6 @@ final class EventToken {
 
     private static Rejection invalid(String field, @Nullable String token) {
         return Rejection.invalid(
-                field, token == null ? "some bytes" : token, "that of the answer before as it came, or nothing");
+                field, token == null ? "some bytes" : token, "the unchanged token of the previous response, or none");
     }
 }

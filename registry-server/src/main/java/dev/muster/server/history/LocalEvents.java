@@ -80,7 +80,8 @@ final class LocalEvents {
         Epoch epoch = store.epoch();
         if (!request.getClusterId().equals(epoch.clusterId()) || request.getEpochId() != epoch.id()) {
             throw Rejection.of(
-                    Reason.REASON_WRONG_CLUSTER, "cluster_id, epoch_id: another history than this one, " + epoch);
+                    Reason.REASON_WRONG_CLUSTER,
+                    "cluster_id, epoch_id: another history than that of this node, " + epoch);
         }
         if (request.getFirstSequence() < 1 || request.getLastSequence() < request.getFirstSequence()) {
             throw Rejection.invalid(

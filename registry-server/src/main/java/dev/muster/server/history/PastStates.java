@@ -44,7 +44,7 @@ final class PastStates {
         if (rewinds == MAX_REWINDS) {
             throw ReplicaException.of(
                     Reason.REASON_UNAVAILABLE,
-                    "node " + replica.node() + " works on " + MAX_REWINDS + " lists of the past already; try again");
+                    "node " + replica.node() + " already computes " + MAX_REWINDS + " historical lists; try again");
         }
         CompletableFuture<RegistryState> state = new Rewind(reader, loop, replica.state(), moment).run();
         rewinds++;

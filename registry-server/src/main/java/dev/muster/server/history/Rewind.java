@@ -80,8 +80,8 @@ final class Rewind {
             }
             oldest = event;
             if (event.getType() == EventType.EVENT_TYPE_RESTORED) {
-                result.completeExceptionally(
-                        notRetained(event, "before it was another cluster, of which this is a restore"));
+                result.completeExceptionally(notRetained(
+                        event, "earlier changes belong to the cluster from whose backup this one was restored"));
                 return true;
             }
             rewind.undo(event);
@@ -100,7 +100,7 @@ final class Rewind {
         Throwable cause = EventReader.causeOf(failure);
         Event first = oldest;
         return first != null && EventReader.isNotRetained(cause)
-                ? notRetained(first, "the events before are not kept any more")
+                ? notRetained(first, "earlier events are not retained any more")
                 : cause;
     }
 

@@ -100,7 +100,7 @@ final class Segment {
                 || header.getLong(0) != MAGIC
                 || header.getLong(8) != epoch
                 || header.getLong(16) != first) {
-            throw new DamagedSegmentException(file, 0, first, "its header is not one of this epoch and place");
+            throw new DamagedSegmentException(file, 0, first, "its header belongs to another epoch or position");
         }
     }
 
@@ -248,7 +248,7 @@ final class Segment {
         int left = bytes.length - offset - RECORD_HEADER_BYTES;
         int length = left < 0 ? -1 : buffer.getInt(offset);
         if (length < 0 || length > left || length > MAX_EVENT_BYTES) {
-            throw damaged(base + offset, sequence, "event " + sequence + " is cut off or has a wrong length");
+            throw damaged(base + offset, sequence, "event " + sequence + " is truncated or has a wrong length");
         }
         if (buffer.getInt(offset + 4)
                 != checksum(sequence, ByteBuffer.wrap(bytes, offset + RECORD_HEADER_BYTES, length))) {
@@ -267,7 +267,7 @@ final class Segment {
         } catch (InvalidProtocolBufferException e) {
             throw damaged(base + offset, sequence, "event " + sequence + " is not one: " + e.getMessage());
         }
-        throw damaged(base + offset, sequence, "another event stands in the place of event " + sequence);
+        throw damaged(base + offset, sequence, "it contains another event instead of event " + sequence);
     }
 
     private DamagedSegmentException damaged(long offset, long sequence, String problem) {

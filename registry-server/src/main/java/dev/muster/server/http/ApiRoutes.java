@@ -82,7 +82,7 @@ final class ApiRoutes {
         add(
                 HttpMethod.PUT,
                 INSTANCE,
-                "Registers an instance, or registers it anew. Without a lease it stays until it is deregistered.",
+                "Registers an instance, or replaces it. Without a lease it stays until it is deregistered.",
                 RegistryGrpc.getRegisterMethod());
         add(
                 HttpMethod.PATCH,
@@ -90,6 +90,16 @@ final class ApiRoutes {
                 "Changes the status, the weight or the metadata of an instance.",
                 RegistryGrpc.getUpdateMethod());
         add(HttpMethod.DELETE, INSTANCE, "Deregisters an instance.", RegistryGrpc.getDeregisterMethod());
+        add(
+                HttpMethod.GET,
+                "/v1/instances",
+                "Lists instances of all services, or those with an endpoint at one host.",
+                RegistryGrpc.getListInstancesMethod());
+        add(
+                HttpMethod.GET,
+                "/v1/explain/{service}",
+                "Explains why lookups return each instance of a service or omit it.",
+                RegistryGrpc.getExplainMethod());
         add(HttpMethod.POST, "/v1/batch", "Applies several changes atomically.", RegistryGrpc.getBatchMethod());
     }
 

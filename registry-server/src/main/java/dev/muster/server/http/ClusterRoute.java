@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.server.http.json.JsonSchema;
 import dev.muster.server.http.json.MessageWriter;
-import dev.muster.server.peer.Statuses;
+import dev.muster.server.replica.Statuses;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Member;
 import dev.muster.v1.MembersRequest;

@@ -3,8 +3,8 @@ package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
 import dev.muster.core.Rejection;
-import dev.muster.server.peer.Statuses;
-import dev.muster.server.rpc.LocalCaller;
+import dev.muster.server.replica.Statuses;
+import dev.muster.server.rpc.access.LocalCaller;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -85,9 +85,13 @@ public final class Exchange {
         try {
             target.path();
             target.parameters();
-        } catch (IllegalArgumentException e) {
-            throw Rejection.invalid("URL", target.uri(), "percent encoding of UTF-8, such as %20");
+            if (RequestTarget.isUtf8(target.uri())) {
+                return;
+            }
+        } catch (IllegalArgumentException malformed) {
+            // Refused below.
         }
+        throw Rejection.invalid("URL", target.uri(), "percent encoding of UTF-8, such as %20");
     }
 
     /** The path as it was sent. */
@@ -124,7 +128,9 @@ public final class Exchange {
 
     /** Sends a complete response and ends the exchange. */
     void respond(Response response) {
-        run(() -> finish(message(response, version, keepAlive)));
+        Response encoded =
+                response.encodedFor(header(HttpHeaderNames.ACCEPT_ENCODING).orElse(""));
+        run(() -> finish(message(encoded, version, keepAlive)));
     }
 
     /** Runs the task if the client closes the connection before the end of the exchange. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
-import dev.muster.server.rpc.LocalCaller;
+import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.server.tls.PeerCertificate;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -29,13 +29,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private static final String IDEMPOTENCY_KEY = "idempotency-key";
     private static final int DISCARD_SECONDS = 5;
 
-    private final HostRules hosts;
+    private final OriginCheck hosts;
     private final Router router;
     private final RequestTimeout timeout;
     private @Nullable Exchange current;
     private boolean refused;
 
-    HttpConnection(HostRules hosts, Router router, RequestTimeout timeout) {
+    HttpConnection(OriginCheck hosts, Router router, RequestTimeout timeout) {
         this.hosts = hosts;
         this.router = router;
         this.timeout = timeout;

@@ -2,6 +2,7 @@
 package dev.muster.server.http;
 
 import dev.muster.server.rpc.BoundedServerChannel;
+import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.tls.NodeTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -28,6 +29,10 @@ public final class HttpPort implements AutoCloseable {
     static final int MAX_LINE_BYTES = 8 * 1024;
     static final int MAX_HEADER_BYTES = 16 * 1024;
 
+    private static final int MAX_CONNECTIONS = 10_000;
+    /** This port uses at most a quarter of the file descriptors. */
+    private static final int DESCRIPTOR_PARTS = 4;
+
     private static final long STOP_MILLIS = 400;
 
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
@@ -37,7 +42,7 @@ public final class HttpPort implements AutoCloseable {
     private HttpPort(InetSocketAddress address, ChannelInitializer<SocketChannel> initializer) throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(thread)
-                .channelFactory(() -> new BoundedServerChannel(FileDescriptors::maxConnections))
+                .channelFactory(() -> new BoundedServerChannel(HttpPort::maxConnections))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(initializer)
@@ -59,7 +64,7 @@ public final class HttpPort implements AutoCloseable {
      */
     public static HttpPort open(InetSocketAddress address, NodeTls tls, Collection<String> hosts, Router router)
             throws IOException {
-        HostRules rules = new HostRules(hosts);
+        OriginCheck rules = new OriginCheck(hosts);
         return new HttpPort(address, new ChannelInitializer<>() {
             @Override
             protected void initChannel(SocketChannel connection) {
@@ -87,5 +92,9 @@ public final class HttpPort implements AutoCloseable {
     @Override
     public void close() {
         var unused = thread.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static int maxConnections() {
+        return Math.min(MAX_CONNECTIONS, FileDescriptors.maxConnections(DESCRIPTOR_PARTS));
     }
 }

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
-import dev.muster.server.config.HostPort;
+import dev.muster.bridge.HttpBridge;
+import dev.muster.config.HostPort;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
 import dev.muster.server.peer.PeerCalls;
+import dev.muster.server.rpc.LocalClients;
 import dev.muster.server.rpc.RpcServer;
 import dev.muster.server.tls.NodeTls;
 import java.io.IOException;
@@ -34,9 +36,17 @@ public final class HttpPorts implements AutoCloseable {
      *
      * @param rpc the client port, which executes the calls of the API
      * @param calls calls other nodes
+     * @param bridges answer requests of {@code clients} for paths that are not in the API
      */
     public static HttpPorts open(
-            ServerConfig config, NodeTls tls, RpcServer rpc, PeerCalls calls, MetricsPage metrics, Probes probes) {
+            ServerConfig config,
+            NodeTls tls,
+            RpcServer rpc,
+            PeerCalls calls,
+            MetricsPage metrics,
+            Probes probes,
+            List<HttpBridge> bridges,
+            LocalClients clients) {
         HttpPorts ports = new HttpPorts();
         List<String> hosts = Stream.of(
                         Stream.of(config.listen().host(), config.advertise()),
@@ -45,7 +55,13 @@ public final class HttpPorts implements AutoCloseable {
                 .flatMap(names -> names)
                 .toList();
         if (config.http().enabled()) {
-            Router all = HttpRoutes.all(rpc.localCalls(), rpc.node().version(), calls::status, metrics, probes);
+            Router all = HttpRoutes.all(
+                    rpc.localCalls(),
+                    rpc.version(),
+                    calls::status,
+                    metrics,
+                    probes,
+                    new BridgeRoutes(bridges, clients));
             ports.open(config.listenHttp(), tls, hosts, all);
         }
         config.http()

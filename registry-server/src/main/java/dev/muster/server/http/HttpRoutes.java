@@ -16,6 +16,19 @@ import java.util.function.Supplier;
 
 /** Creates the routers of the HTTP ports. */
 public final class HttpRoutes {
+    /** The state of a node that does not exist. */
+    private static final Probes NO_NODE = new Probes() {
+        @Override
+        public List<Check> live() {
+            return List.of();
+        }
+
+        @Override
+        public List<Check> ready() {
+            return List.of();
+        }
+    };
+
     private HttpRoutes() {}
 
     /**
@@ -24,14 +37,40 @@ public final class HttpRoutes {
      * @param calls executes the calls of the API
      * @param version the version of this release
      * @param status asks the node at this address for its status
+     * @param otherPaths answers requests for paths that are not in the API
      */
     public static Router all(
             LocalCalls calls,
             String version,
             Function<String, CompletableFuture<StatusResponse>> status,
             MetricsPage metrics,
-            Probes probes) {
-        RegistryCalls registry = new RegistryCalls(calls);
+            Probes probes,
+            Router.Handler otherPaths) {
+        List<ApiRoute> api = api(new RegistryCalls(calls), status, probes);
+        // Created for the first reader, because it would delay the start of the node.
+        Supplier<Response> openApi = Suppliers.memoize(() -> Response.json(OpenApi.document(api, version)));
+        List<Router.Route> routes = new ArrayList<>(MonitoringRoutes.create(metrics, probes));
+        routes.add(Router.Route.of(
+                HttpMethod.GET, "/v1/openapi.json", (exchange, variables) -> exchange.respond(openApi.get())));
+        api.forEach(route -> routes.add(route.route()));
+        routes.addAll(WebFiles.routes());
+        return new Router(routes, otherPaths);
+    }
+
+    /** Returns the description of the API, which needs no node. */
+    public static String openApi(String version) {
+        try (LocalCalls none = LocalCalls.toNowhere()) {
+            return OpenApi.document(
+                    api(
+                            new RegistryCalls(none),
+                            address -> CompletableFuture.failedFuture(new IllegalStateException("no node")),
+                            NO_NODE),
+                    version);
+        }
+    }
+
+    private static List<ApiRoute> api(
+            RegistryCalls registry, Function<String, CompletableFuture<StatusResponse>> status, Probes probes) {
         List<ApiRoute> api = new ArrayList<>(ApiRoutes.create(registry));
         api.add(ApiRoute.plain(
                 "/v1/cluster",
@@ -40,18 +79,11 @@ public final class HttpRoutes {
                 ClusterRoute::schema,
                 new ClusterRoute(registry, status)));
         api.addAll(PrometheusTargets.routes(registry, probes));
-        // Created for the first reader, because it would delay the start of the node.
-        Supplier<Response> openApi = Suppliers.memoize(() -> Response.json(OpenApi.document(api, version)));
-        List<Router.Route> routes = new ArrayList<>(MonitoringRoutes.create(metrics, probes));
-        routes.add(Router.Route.of(
-                HttpMethod.GET, "/v1/openapi.json", (exchange, variables) -> exchange.respond(openApi.get())));
-        api.forEach(route -> routes.add(route.route()));
-        routes.addAll(WebFiles.routes());
-        return new Router(routes);
+        return api;
     }
 
     /** Returns only the paths for monitoring systems. */
     public static Router monitoring(MetricsPage metrics, Probes probes) {
-        return new Router(MonitoringRoutes.create(metrics, probes));
+        return new Router(MonitoringRoutes.create(metrics, probes), Router.NOT_FOUND);
     }
 }

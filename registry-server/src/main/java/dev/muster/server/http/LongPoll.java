@@ -2,8 +2,8 @@
 package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
-import dev.muster.server.peer.Statuses;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.Statuses;
 import dev.muster.v1.Header;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.Reason;

@@ -6,6 +6,8 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import dev.muster.core.Rejection;
 import dev.muster.server.http.json.MessageReader;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -16,6 +18,7 @@ import java.util.function.Function;
  */
 final class Parameters {
     private final JsonObject fields;
+    private final List<String> taken = new ArrayList<>();
 
     private Parameters(JsonObject fields) {
         this.fields = fields;
@@ -38,6 +41,7 @@ final class Parameters {
 
     /** Removes a parameter that is not a field of the request, and parses its value. */
     <T> Optional<T> take(String name, Function<String, T> parser) {
+        taken.add(name);
         JsonElement value = fields.remove(name);
         if (value == null) {
             return Optional.empty();
@@ -55,7 +59,7 @@ final class Parameters {
     @SuppressWarnings("unchecked")
     <Q extends Message> Q toRequest(Q base) {
         Message.Builder request = base.toBuilder();
-        MessageReader.read(fields, request);
+        MessageReader.read(fields, request, taken.toArray(String[]::new));
         return (Q) request.build();
     }
 }

@@ -4,6 +4,7 @@ package dev.muster.server.http;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.muster.config.HostPort;
 import dev.muster.server.config.Ports;
 import dev.muster.server.http.json.JsonSchema;
 import dev.muster.server.metrics.Probes;
@@ -150,9 +151,8 @@ final class PrometheusTargets {
         for (Member member : members) {
             JsonObject labels = new JsonObject();
             labels.addProperty("__meta_muster_node", member.getNode());
-            int colon = member.getAddress().lastIndexOf(':');
-            int port = Integer.parseInt(member.getAddress().substring(colon + 1)) + Ports.HTTP_OFFSET;
-            nodes.add(target(member.getAddress().substring(0, colon + 1) + port, labels));
+            HostPort clients = HostPort.parse(member.getAddress());
+            nodes.add(target(clients.plus(Ports.HTTP_OFFSET).toString(), labels));
         }
         return nodes;
     }

@@ -3,7 +3,7 @@ package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.muster.server.peer.Statuses;
+import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.LocalCalls;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.Error;
@@ -11,17 +11,11 @@ import dev.muster.v1.Reason;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.netty.handler.codec.http.HttpMethod;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Calls the registry for HTTP requests. Thread-safe. */
 final class RegistryCalls {
-    private static final long TIMEOUT_SECONDS = 10;
-
     private final LocalCalls calls;
 
     RegistryCalls(LocalCalls calls) {
@@ -34,27 +28,15 @@ final class RegistryCalls {
      */
     <Q extends Message, R extends Message> void unary(
             MethodDescriptor<Q, R> method, Q request, Exchange exchange, Consumer<R> onResponse) {
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        ClientCalls.asyncUnaryCall(calls.call(method, options, exchange.caller()), request, new StreamObserver<R>() {
-            private @Nullable R response;
-
-            @Override
-            public void onNext(R value) {
-                response = value;
-            }
-
-            @Override
-            public void onError(Throwable failure) {
+        var unused = calls.unary(method, request, exchange.caller()).whenComplete((response, failure) -> {
+            if (failure != null) {
                 exchange.respond(ErrorBody.of(error(exchange, failure)));
+                return;
             }
-
-            @Override
-            public void onCompleted() {
-                try {
-                    onResponse.accept(response);
-                } catch (RuntimeException failure) {
-                    exchange.fail(failure);
-                }
+            try {
+                onResponse.accept(response);
+            } catch (RuntimeException defect) {
+                exchange.fail(defect);
             }
         });
     }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
+import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -10,9 +12,14 @@ import java.util.regex.Pattern;
 final class RequestTarget {
     private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?#]*)(.*)");
 
+    /** Bytes that some clients send as they are. */
+    private static final Pattern NOT_ENCODED = Pattern.compile("[^\\p{ASCII}]");
+
+    private static final Pattern ENCODED = Pattern.compile("(?:%\\p{XDigit}{2})++");
+
     private RequestTarget() {}
 
-    /** Converts a complete URL to a path. Its host counts, and the header {@code Host} does not. */
+    /** Converts a complete URL to a path, and encodes all bytes. Its host counts, and the header {@code Host} does not. */
     static void normalize(HttpRequest request) {
         Matcher url = ABSOLUTE.matcher(request.uri());
         if (url.matches()) {
@@ -20,5 +27,16 @@ final class RequestTarget {
             request.headers().set(HttpHeaderNames.HOST, url.group(1));
             request.setUri(path.startsWith("/") ? path : "/" + path);
         }
+        request.setUri(NOT_ENCODED
+                .matcher(request.uri())
+                .replaceAll(sent -> String.format("%%%02X", (int) sent.group().charAt(0))));
+    }
+
+    /** Returns whether the encoded bytes of a URL are UTF-8. Other bytes would be replaced by a question mark. */
+    static boolean isUtf8(String uri) {
+        return ENCODED.matcher(uri)
+                .results()
+                .map(bytes -> HexFormat.of().parseHex(bytes.group().replace("%", "")))
+                .allMatch(bytes -> ByteString.copyFrom(bytes).isValidUtf8());
     }
 }

@@ -2,9 +2,17 @@
 package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
 
 /**
  * A complete response. Immutable.
@@ -15,6 +23,12 @@ record Response(HttpResponseStatus status, String contentType, ByteString body, 
     static final String JSON = "application/json";
 
     private static final String TEXT = "text/plain; charset=utf-8";
+
+    /** A shorter response fits into one packet anyway. */
+    private static final int MIN_COMPRESSED_BYTES = 1_400;
+
+    /** The name of the encoding, unless its quality is 0, which means "not acceptable". */
+    private static final Pattern GZIP = Pattern.compile("\\bgzip\\b(?!\\s*;\\s*q=0(?:\\.0*)?\\s*(?:,|$))");
 
     /** Copies the map. */
     Response {
@@ -31,6 +45,37 @@ record Response(HttpResponseStatus status, String contentType, ByteString body, 
 
     static Response text(HttpResponseStatus status, String body) {
         return new Response(status, TEXT, ByteString.copyFromUtf8(body), Map.of());
+    }
+
+    /**
+     * Returns the response in a form that the client accepts: a long one is compressed if the client allows it, and if it is not
+     * encoded yet.
+     *
+     * @param acceptEncoding the header of the request; empty if there is none
+     */
+    Response encodedFor(String acceptEncoding) {
+        boolean isEncoded = headers.containsKey(HttpHeaderNames.CONTENT_ENCODING.toString());
+        if (isEncoded
+                || body.size() < MIN_COMPRESSED_BYTES
+                || !GZIP.matcher(acceptEncoding).find()) {
+            return this;
+        }
+        ByteString.Output compressed = ByteString.newOutput();
+        try (OutputStream gzip = new FastGzip(compressed)) {
+            body.writeTo(gzip);
+        } catch (IOException e) {
+            throw new UncheckedIOException("an array does not fail", e);
+        }
+        return new Response(status, contentType, compressed.toByteString(), headers)
+                .withHeader(HttpHeaderNames.CONTENT_ENCODING, HttpHeaderValues.GZIP.toString());
+    }
+
+    /** Repeated names make lists small at any level, and the fastest one occupies the thread least. */
+    private static final class FastGzip extends GZIPOutputStream {
+        FastGzip(OutputStream out) throws IOException {
+            super(out);
+            def.setLevel(Deflater.BEST_SPEED);
+        }
     }
 
     Response withHeader(CharSequence name, String value) {

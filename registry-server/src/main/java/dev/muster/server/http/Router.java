@@ -29,11 +29,20 @@ public final class Router {
         }
     }
 
-    private final List<Route> routes;
+    /** Answers that there is nothing. */
+    static final Handler NOT_FOUND = (exchange, variables) -> exchange.respond(notFound());
 
-    /** If several routes match, the first one counts. */
-    Router(List<Route> routes) {
+    private final List<Route> routes;
+    private final Handler otherPaths;
+
+    /**
+     * Creates a router. If several routes match, the first one counts.
+     *
+     * @param otherPaths answers requests for all paths without a route
+     */
+    Router(List<Route> routes, Handler otherPaths) {
         this.routes = List.copyOf(routes);
+        this.otherPaths = otherPaths;
     }
 
     void handle(Exchange exchange) {
@@ -51,7 +60,7 @@ public final class Router {
         }
         String methods = String.join(", ", allowed);
         if (allowed.isEmpty()) {
-            exchange.respond(notFound());
+            otherPaths.handle(exchange, Map.of());
         } else if (method.equals(HttpMethod.OPTIONS)) {
             exchange.respond(
                     Response.text(HttpResponseStatus.OK, methods + "\n").withHeader(HttpHeaderNames.ALLOW, methods));

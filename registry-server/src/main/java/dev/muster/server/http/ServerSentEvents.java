@@ -3,8 +3,8 @@ package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
 import dev.muster.core.Rejection;
-import dev.muster.server.peer.Statuses;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.Statuses;
 import dev.muster.v1.Reason;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;

@@ -10,6 +10,7 @@ import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ExpireLeases;
 import dev.muster.internal.v1.ResumeLeases;
 import dev.muster.internal.v1.Stamp;
+import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -246,9 +246,7 @@ public final class LeaseReaper implements ReplicaListener {
     }
 
     private static boolean isOutcomeUnknown(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return !(cause instanceof ReplicaException refused)
+        return !(Failures.unwrap(failure) instanceof ReplicaException refused)
                 || refused.error().getReason() == Reason.REASON_UNKNOWN_OUTCOME;
     }
 

@@ -70,7 +70,8 @@ public final class FeatureLevelUpgrade {
             throw ReplicaException.of(
                     Reason.REASON_UNSUPPORTED,
                     "feature level " + level + " needs the support of every member: " + problems
-                            + "; nothing was changed; upgrade and start these nodes, then try again");
+                            + "; nothing was changed; upgrade and start these nodes, or remove those that will not"
+                            + " return with 'muster members remove', then try again");
         }
     }
 

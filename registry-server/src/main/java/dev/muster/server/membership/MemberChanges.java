@@ -62,16 +62,16 @@ public final class MemberChanges {
         if (find(members, node).isPresent()) {
             return old.isEmpty()
                     ? CompletableFuture.completedFuture(Step.MEMBER)
-                    : refuse(node + " is a member already and cannot replace " + replaced + "; to do without "
-                            + replaced + ", remove it");
+                    : refuse(node + " is a member already and cannot replace " + replaced + "; to remove " + replaced
+                            + ", use 'muster members remove'");
         }
         if (!replaced.isEmpty() && old.isEmpty()) {
             return refuse("there is no member " + replaced + " to replace (expected: one of "
                     + QuorumRule.names(members) + ")");
         }
         if (old.isPresent() && members.size() < 3) {
-            return refuse("a member can be replaced in one step from three members on; add " + node + ", then remove "
-                    + replaced);
+            return refuse("a member can be replaced in one step only if there are three or more members; add " + node
+                    + ", then remove " + replaced);
         }
         if (old.isEmpty() && members.size() >= MAX_MEMBERS) {
             return refuse("there are " + members.size() + " members (expected: up to " + MAX_MEMBERS
@@ -97,7 +97,7 @@ public final class MemberChanges {
         if (sameName.isEmpty() && replaced.isEmpty()) {
             return CompletableFuture.failedFuture(ReplicaException.of(
                     Reason.REASON_CONFLICT,
-                    newcomer.node() + " is no member of this cluster (" + QuorumRule.names(members)
+                    newcomer.node() + " is not a member of this cluster (" + QuorumRule.names(members)
                             + "); to add it, run 'muster members add " + newcomer.node()
                             + "'; if it is one of them, correct `node`"));
         }
@@ -170,7 +170,7 @@ public final class MemberChanges {
         sameName.filter(answering::contains).ifPresent(running -> {
             throw ReplicaException.of(
                     Reason.REASON_CONFLICT,
-                    running.node() + " runs already, at " + running.clientAddress()
+                    running.node() + " is already running at " + running.clientAddress()
                             + "; end that process, or give this node another name");
         });
     }
@@ -183,7 +183,7 @@ public final class MemberChanges {
     }
 
     private static String describe(Peer leaving, Peer newcomer) {
-        return leaving.node().equals(newcomer.node()) ? "its older disk " + leaving.storageId() : leaving.node();
+        return leaving.node().equals(newcomer.node()) ? "its previous disk " + leaving.storageId() : leaving.node();
     }
 
     /** Writes the change to the event log. A failure has no effect: the change is already committed. */

@@ -33,11 +33,11 @@ final class QuorumRule {
             throw ReplicaException.of(
                     Reason.REASON_CONFLICT,
                     "cannot " + change + ": the members would be " + names(target) + ", of which " + needed
-                            + " have to run, and only " + running.size() + " would: " + names(running) + "; start "
+                            + " have to run, but only " + running.size() + " would: " + names(running) + "; start "
                             + names(target.stream()
                                     .filter(Predicate.not(running::contains))
                                     .toList())
-                            + " first, or remove or replace what is lost; nothing was changed");
+                            + " first, or remove or replace the lost members; nothing was changed");
         }
     }
 

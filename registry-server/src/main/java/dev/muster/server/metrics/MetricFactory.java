@@ -53,11 +53,11 @@ final class MetricFactory {
     }
 
     /** Creates a gauge whose series the callback returns for each page. */
-    void gauge(String name, String help, String labelName, Consumer<GaugeWithCallback.Callback> series) {
+    void gauge(String name, String help, Consumer<GaugeWithCallback.Callback> series, String... labelNames) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
-                .labelNames(labelName)
+                .labelNames(labelNames)
                 .callback(series)
                 .register(registry);
     }

@@ -8,6 +8,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -30,6 +31,8 @@ public final class NodeMetrics {
     private final Gauge backup;
     private final MetricsPage page;
     private volatile Supplier<Map<String, Instant>> certificates = Map::of;
+    private volatile IntSupplier keepers = () -> 0;
+    private volatile Supplier<BackupCounts> backups = () -> BackupCounts.NONE;
 
     /** {@code version} is the release of this node. */
     public NodeMetrics(String version) {
@@ -50,12 +53,25 @@ public final class NodeMetrics {
         factory.gauge(
                 "muster_tls_certificate_expiry_timestamp_seconds",
                 "When the certificate of this node and the last trusted authority expire. 0 without TLS.",
-                "use",
                 series -> {
                     Map<String, Instant> expiry = certificates.get();
                     CERTIFICATE_USES.forEach(use -> series.call(
                             (double) expiry.getOrDefault(use, Instant.EPOCH).getEpochSecond(), use));
-                });
+                },
+                "use");
+        factory.gauge(
+                "muster_keepers",
+                "Keepers that are listed. Each one supervises the processes of its host.",
+                series -> series.call(keepers.getAsInt()));
+        factory.gauge(
+                "muster_backups",
+                "Folders with regular backups that are listed, by the result of the last attempt.",
+                series -> {
+                    BackupCounts counts = backups.get();
+                    series.call(counts.good(), "good");
+                    series.call(counts.failing(), "failing");
+                },
+                "state");
         registry.register(status);
         Info.builder()
                 .name("muster_build_info")
@@ -88,6 +104,16 @@ public final class NodeMetrics {
     /** Shows this status from now on. It is requested once for each page. */
     public void followStatus(Supplier<StatusResponse> current) {
         status.follow(current);
+    }
+
+    /** Shows this number of listed keepers from now on. */
+    public void followKeepers(IntSupplier current) {
+        keepers = current;
+    }
+
+    /** Shows these numbers of regular backups from now on. */
+    public void followBackups(Supplier<BackupCounts> current) {
+        backups = current;
     }
 
     /** Shows these times from now on; {@code expiry} returns them for the uses {@code node} and {@code authority}. */

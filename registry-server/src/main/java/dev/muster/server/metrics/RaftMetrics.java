@@ -33,8 +33,8 @@ public final class RaftMetrics {
         factory.gauge(
                 "muster_raft_follower_lag_entries",
                 "Log entries that another member has not confirmed to this leader. 0 on other nodes.",
-                "peer",
-                series -> followerLag.get().forEach((peer, entries) -> series.call(entries, peer)));
+                series -> followerLag.get().forEach((peer, entries) -> series.call(entries, peer)),
+                "peer");
     }
 
     /** Shows these numbers of missing log entries from now on, by the name of the member. */

@@ -5,6 +5,7 @@ import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.replica.Statuses;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.ConfirmRequest;
 import dev.muster.v1.ConfirmResponse;
@@ -47,7 +48,9 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
             if (known.leads() || known.leaderAddress().isEmpty()) {
                 return CompletableFuture.failedFuture(ReplicaException.of(
                         Reason.REASON_UNAVAILABLE,
-                        known.leads() ? "leadership just moved here; try again" : "no leader is known; try again"));
+                        known.leads()
+                                ? "this node has just become the leader; try again"
+                                : "no leader is known; try again"));
             }
             return confirmAt(known.leaderAddress());
         });

@@ -15,6 +15,7 @@ import dev.muster.internal.v1.ReportResponse;
 import dev.muster.server.founding.PeerDiscovery;
 import dev.muster.server.history.EventPeers;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.Statuses;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.StatusRequest;

@@ -32,7 +32,7 @@ final class AppendSerializer {
     <T> CompletableFuture<T> run(Write<T> write) throws IOException {
         Object token = new Object();
         if (!running.compareAndSet(null, token)) {
-            throw new IOException("the disk still writes the entries that came before; ask again");
+            throw new IOException("the disk is still writing earlier entries; try again");
         }
         try {
             return write.start().whenComplete((done, failure) -> running.compareAndSet(token, null));

@@ -103,10 +103,10 @@ final class ElectionTimeouts {
         long now = nanos.getAsLong();
         longestSilence = Math.max(longestSilence, Math.max(silence, pause));
         if (pause >= configuredMin.toNanos() && pauses.isExceededAt(now)) {
-            lengthen("this process is stopped again and again");
+            lengthen("this process is paused repeatedly");
         }
         if (currentTerm > term && elections.isExceededAt(now)) {
-            lengthen("one election follows the other");
+            lengthen("elections follow one another");
         }
         term = currentTerm;
         if (factor > 1 && now - calmSince > CALM.toNanos()) {
@@ -134,7 +134,9 @@ final class ElectionTimeouts {
         startCalm(now);
         if (possible) {
             factor /= 2;
-            LOG.info("the leader is heard in time again: this node waits up to {} ms for it", max().toMillis());
+            LOG.info(
+                    "messages of the leader arrive in time again: this node waits up to {} ms for a leader",
+                    max().toMillis());
         }
     }
 

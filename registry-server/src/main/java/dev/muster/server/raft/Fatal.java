@@ -15,7 +15,7 @@ public interface Fatal {
         DEFECT,
         /** The data on the disk is damaged, or acknowledged data is missing. */
         DATA_UNUSABLE,
-        /** The cluster has removed or replaced this member. */
+        /** The cluster has removed or replaced this member, or a standby site has replaced the cluster. */
         REPLACED,
         /** The state of this node differs from the state of the majority. */
         STATE_DIFFERS,

@@ -54,10 +54,10 @@ final class FollowerReadiness {
         update();
         ReceivedCommitIndex last = newest;
         if (last == null) {
-            return Optional.of("it has not heard the leader yet");
+            return Optional.of("it has not heard from the leader yet");
         }
         if (!isRecent(last)) {
-            return Optional.of("it has not heard the leader for "
+            return Optional.of("it has not heard from the leader for "
                     + TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - last.nanos()) + " s");
         }
         return isRecent(newestApplied)

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.replica.ReplicaListeners;
 import dev.muster.v1.Reason;
 import java.io.IOException;
 import java.util.Comparator;
@@ -43,6 +45,7 @@ final class GroupAdmin {
     private final RaftServer.Division division;
     private final String node;
     private final LeadershipTracker leadership;
+    private final ReplicaListeners listeners;
     private final PeerAddresses addresses;
     private final ElectionTimeouts timeouts;
     private final ClientId clientId = ClientId.randomId();
@@ -53,12 +56,14 @@ final class GroupAdmin {
             RaftServer.Division division,
             String node,
             LeadershipTracker leadership,
+            ReplicaListeners listeners,
             PeerAddresses addresses,
             ElectionTimeouts timeouts) {
         this.server = server;
         this.division = division;
         this.node = node;
         this.leadership = leadership;
+        this.listeners = listeners;
         this.addresses = addresses;
         this.timeouts = timeouts;
     }
@@ -95,8 +100,8 @@ final class GroupAdmin {
                 // The change may be in the log of the next leader.
                 throw ReplicaException.of(
                         Reason.REASON_UNKNOWN_OUTCOME,
-                        "the leader changed before the change of the members was confirmed: it may be done, or be done"
-                                + " later; repeat it");
+                        "the leader changed before the change of the members was confirmed: it may have been"
+                                + " executed, or may be executed later; repeat it");
             }
             requireSuccess(reply);
             return null;
@@ -245,11 +250,11 @@ final class GroupAdmin {
                 }
             }
         };
-        leadership.addListener(listener);
+        listeners.add(listener);
         listener.onLeadership(leadership.current());
         return leaderKnown
                 .orTimeout(timeouts.max().toMillis() * 4, TimeUnit.MILLISECONDS)
-                .whenComplete((done, timeout) -> leadership.removeListener(listener));
+                .whenComplete((done, timeout) -> listeners.remove(listener));
     }
 
     /**

@@ -130,7 +130,7 @@ final class GroupCommit implements AutoCloseable {
             return ReplicaException.of(
                     Reason.REASON_LIMIT,
                     "the node has " + queuedBytes + " bytes of writes waiting (at most " + Limits.MAX_QUEUED_BYTES
-                            + "); send fewer at once and try again");
+                            + "); send fewer at the same time and try again");
         }
         queue.add(command);
         queuedBytes += size;
@@ -231,7 +231,7 @@ final class GroupCommit implements AutoCloseable {
         if (thrown != null) {
             batch.fail(ReplicaException.of(
                     batch.appended() ? Reason.REASON_UNKNOWN_OUTCOME : Reason.REASON_UNAVAILABLE,
-                    "the log did not take the write: " + thrown));
+                    "the write could not be appended to the log: " + thrown));
         } else if (failure != null) {
             batch.fail(failure);
         }
@@ -243,6 +243,6 @@ final class GroupCommit implements AutoCloseable {
             stopped = true;
         }
         committer.shutdown();
-        close(ReplicaException.of(Reason.REASON_UNAVAILABLE, "the node is stopping; ask another one"));
+        close(ReplicaException.of(Reason.REASON_UNAVAILABLE, "this node stops; use another one"));
     }
 }

@@ -3,19 +3,15 @@ package dev.muster.server.raft;
 
 import dev.muster.core.CommandResult;
 import dev.muster.core.RegistryState;
-import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
-import dev.muster.server.replica.AppliedEntry;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
-import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.replica.ReplicaListeners;
 import dev.muster.v1.Result;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -38,7 +34,7 @@ final class LeadershipTracker {
     private static final long RETRY_MILLIS = 50;
 
     /** The components that a term starts and stops, and the sources of its first command. */
-    record Services(
+    record Dependencies(
             QuorumContact contact,
             GroupCommit groupCommit,
             Supplier<RegistryState> state,
@@ -50,8 +46,8 @@ final class LeadershipTracker {
     private final Genesis genesis;
     private final BackgroundTasks tasks;
     private final Supplier<RaftServer.Division> division;
-    private final Supplier<Services> services;
-    private final List<ReplicaListener> listeners = new CopyOnWriteArrayList<>();
+    private final Supplier<Dependencies> services;
+    private final ReplicaListeners listeners;
     private volatile Leadership current = Leadership.unknown(0);
 
     /**
@@ -63,13 +59,15 @@ final class LeadershipTracker {
             RaftPeerId selfId,
             PeerAddresses addresses,
             BackgroundTasks tasks,
+            ReplicaListeners listeners,
             Supplier<RaftServer.Division> division,
-            Supplier<Services> services) {
+            Supplier<Dependencies> services) {
         this.self = config.self();
         this.genesis = config.genesis();
         this.selfId = selfId;
         this.addresses = addresses;
         this.tasks = tasks;
+        this.listeners = listeners;
         this.division = division;
         this.services = services;
     }
@@ -81,32 +79,7 @@ final class LeadershipTracker {
 
     /** The error for requests that only the leader can execute. */
     ReplicaException notLeaderError() {
-        return ReplicaException.notLeader(self.node(), current.leaderAddress());
-    }
-
-    void addListener(ReplicaListener listener) {
-        listeners.add(listener);
-    }
-
-    void removeListener(ReplicaListener listener) {
-        listeners.remove(listener);
-    }
-
-    /**
-     * Notifies the listeners of an applied entry. Called on the apply thread, before the state contains its effects.
-     */
-    void publishEntry(AppliedEntry entry) {
-        listeners.forEach(listener -> listener.onEntry(entry));
-    }
-
-    /** Notifies the listeners of events. Called on the apply thread, before the state contains them. */
-    void publishEvents(List<EventRecord> events) {
-        listeners.forEach(listener -> listener.onEvents(events));
-    }
-
-    /** Notifies the listeners of a new state. Called on the apply thread. */
-    void publishState(RegistryState state) {
-        listeners.forEach(listener -> listener.onApplied(state));
+        return ReplicaException.notLeader(self.node(), current.leads() ? "" : current.leaderAddress());
     }
 
     /** This node was elected and has applied all entries of earlier terms. */
@@ -218,7 +191,7 @@ final class LeadershipTracker {
             current = next;
             LOG.info("{}", describe(next));
         }
-        listeners.forEach(listener -> listener.onLeadership(next));
+        listeners.onLeadership(next);
     }
 
     private static String describe(Leadership leadership) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.server.raft.preflight.SegmentPreflight;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

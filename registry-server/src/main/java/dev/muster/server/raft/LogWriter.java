@@ -81,14 +81,15 @@ final class LogWriter implements GroupCommit.Log {
         if (batch.appended()) {
             return ReplicaException.of(
                     Reason.REASON_UNKNOWN_OUTCOME,
-                    "leadership ended while the write was on its way (" + cause
-                            + "): it may be done or not; ask again, or resend it in its session");
+                    "the leadership ended before the write was committed (" + cause
+                            + "): it may have been executed; read before you repeat it, or send it again in its session");
         }
         boolean notLeading = cause instanceof NotLeaderException
                 || cause instanceof LeaderNotReadyException
                 || cause instanceof LeaderSteppingDownException;
         return notLeading
                 ? notLeaderError.get()
-                : ReplicaException.of(Reason.REASON_UNAVAILABLE, "the log did not take the write: " + cause);
+                : ReplicaException.of(
+                        Reason.REASON_UNAVAILABLE, "the write could not be appended to the log: " + cause);
     }
 }

@@ -323,7 +323,7 @@ final class PeerAppender extends LogAppenderBase {
                 && !entries.isEmpty()
                 && next > RaftLog.LEAST_VALID_LOG_INDEX
                 && next != getFollower().getSnapshotIndex() + 1) {
-            throw new IOException("what comes before entry " + next + " is not in the log any more");
+            throw new IOException("the entry before " + next + " is not in the log any more");
         }
         Timestamp sent = Timestamp.currentTime();
         QuorumContact.Ticket ticket = quorumContact.ticket();

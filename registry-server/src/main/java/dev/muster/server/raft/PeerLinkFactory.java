@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.config.HostPort;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import java.net.InetSocketAddress;
@@ -46,8 +47,7 @@ record PeerLinkFactory(Supplier<Duration> timeout, PeerAddresses addresses, Peer
      * caches the result.
      */
     static InetSocketAddress parseAddress(String address) {
-        int colon = address.lastIndexOf(':');
-        return InetSocketAddress.createUnresolved(
-                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        HostPort parsed = HostPort.parse(address);
+        return InetSocketAddress.createUnresolved(parsed.host(), parsed.port());
     }
 }

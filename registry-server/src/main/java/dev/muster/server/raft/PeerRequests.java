@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.server.raft.preflight.VoteStore;
 import dev.muster.server.raft.transport.Frame;
 import dev.muster.server.raft.transport.PeerServer;
 import java.io.IOException;
@@ -85,7 +86,7 @@ final class PeerRequests implements PeerServer.Handler {
                 checkRecipient(request.getServerRequest());
                 yield CompletableFuture.completedFuture(server.startLeaderElection(request));
             }
-            case REFUSAL -> throw new IOException("a refusal is no request");
+            case REFUSAL -> throw new IOException("a refusal is not a request");
         };
     }
 
@@ -154,8 +155,8 @@ final class PeerRequests implements PeerServer.Handler {
     /** Returns the reply if the entries that it confirms are flushed; fails otherwise. */
     static AppendEntriesReplyProto requireDurable(AppendEntriesReplyProto reply, long flushed) {
         if (reply.getResult() == AppendResult.SUCCESS && reply.getMatchIndex() > flushed) {
-            throw new CompletionException(new IOException("the disk still writes the entries up to "
-                    + reply.getMatchIndex() + " that came before; ask again"));
+            throw new CompletionException(new IOException(
+                    "the disk is still writing the entries up to " + reply.getMatchIndex() + "; try again"));
         }
         return reply;
     }
@@ -164,7 +165,7 @@ final class PeerRequests implements PeerServer.Handler {
         ByteString recipient = request.getReplyId();
         if (!recipient.equals(server.getId().toByteString())) {
             throw new IOException("this is " + server.getId() + " and not " + recipient.toStringUtf8()
-                    + ", which listened here before; its disk is another one");
+                    + ": the request is for a node with another data folder, which had this address before");
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.server.raft.preflight.VoteStore;
 import dev.muster.server.raft.transport.Kind;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
@@ -118,7 +119,7 @@ final class PeerRpc implements RaftServerRpc {
         RaftPeer peer = peers.get(RaftPeerId.valueOf(header.getReplyId()));
         if (peer == null) {
             throw new IOException(
-                    "the address of " + header.getReplyId().toStringUtf8() + " is not known; it is no member");
+                    "the address of " + header.getReplyId().toStringUtf8() + " is unknown, because it is not a member");
         }
         try (PeerLink link = links.controlLink(peer)) {
             R reply = callAgainIfDisconnected(link, kind, request, parser);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.server.raft.preflight.VoteStore;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import org.apache.ratis.conf.Parameters;

@@ -8,14 +8,21 @@ import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.metrics.RaftMetrics;
+import dev.muster.server.raft.preflight.MembersCopy;
+import dev.muster.server.raft.preflight.MetadataPreflight;
+import dev.muster.server.raft.preflight.StoragePreflight;
+import dev.muster.server.raft.preflight.VoteStore;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.replica.AppliedEntry;
+import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Peer;
+import dev.muster.server.replica.ProgressWaiters;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.replica.ReplicaListeners;
 import dev.muster.server.replica.StateHashAt;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.DurableMark;
@@ -27,17 +34,15 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -66,6 +71,7 @@ public final class RaftReplica implements Replica {
     private static final long CHECK_INTERVAL_MILLIS = 50;
     private static final long GROUP_CHECK_INTERVAL_MILLIS = 200;
     private static final long STORAGE_INTERVAL_MILLIS = 1000;
+    private static final long PING_INTERVAL_MILLIS = 1000;
 
     /** Even a process that has just started applies this many entries within a few milliseconds. */
     private static final long SMALL_BACKLOG = 50;
@@ -99,12 +105,15 @@ public final class RaftReplica implements Replica {
     private final ProgressWaiters indexWaiters;
     private final List<String> repairs;
     private final BackgroundTasks tasks;
+    private final ReplicaListeners listeners = new ReplicaListeners();
     private final LeadershipTracker leadership;
     private final GroupAdmin admin;
     private final LeaderLivenessProbe leaderProbe;
     private final FollowerReadiness followerReadiness;
     private final ReplicaWatchdog watchdog;
     private final ElectionTimeouts electionTimeouts;
+    private final MemberReplies members;
+    private final MemberPings pings;
     private final FailoverTimings failoverTimings = new FailoverTimings(System::nanoTime);
     private final WriteGate writeGate = new WriteGate();
     private final RaftServer server;
@@ -140,8 +149,8 @@ public final class RaftReplica implements Replica {
         this.revisionWaiters = new ProgressWaiters(() -> state().revision());
         this.indexWaiters = new ProgressWaiters(() -> located().index());
         this.tasks = new BackgroundTasks(fatal);
-        this.leadership =
-                new LeadershipTracker(config, selfId, addresses, tasks, this::division, this::leadershipServices);
+        this.leadership = new LeadershipTracker(
+                config, selfId, addresses, tasks, listeners, this::division, this::leadershipDependencies);
         this.quorumContact = new QuorumContact(
                 selfId, () -> division().getRaftConf(), System::nanoTime, leadership.notLeaderError());
         this.groupCommit = new GroupCommit(
@@ -159,9 +168,12 @@ public final class RaftReplica implements Replica {
         LogSyncTimes.addListener(memberId(), metrics::onSynced);
         this.server = buildServer();
         this.division = server.getDivision(groupId);
-        this.admin = new GroupAdmin(server, division, config.self().node(), leadership, addresses, electionTimeouts);
+        this.admin = new GroupAdmin(
+                server, division, config.self().node(), leadership, listeners, addresses, electionTimeouts);
         this.watchdog =
                 new ReplicaWatchdog(division, quorumContact, admin, tasks, failoverTimings, electionTimeouts, fatal);
+        this.members = new MemberReplies(config.self().node(), leadership, quorumContact, admin, electionTimeouts);
+        this.pings = new MemberPings(new RaftPortPinger(connector), members::others);
         this.leaderProbe = new LeaderLivenessProbe(
                 config.self().node(),
                 options.security(),
@@ -234,8 +246,8 @@ public final class RaftReplica implements Replica {
         try {
             server.start();
             restoreCommitIndex();
-            leadership.addListener(leaderProbe);
-            leadership.addListener(new ReplicaListener() {
+            listeners.add(leaderProbe);
+            listeners.add(new ReplicaListener() {
                 @Override
                 public void onLeadership(Leadership now) {
                     if (!now.leader().isEmpty()) {
@@ -243,13 +255,14 @@ public final class RaftReplica implements Replica {
                     }
                 }
             });
-            metrics.followLag(this::followerLag);
+            metrics.followLag(() -> members.lag(log().getNextIndex() - 1));
             tasks.startThread("muster-leader-probe", "the liveness probe of the leader", leaderProbe::run);
             tasks.repeat(CHECK_INTERVAL_MILLIS, "the check of the leadership and the durable mark", this::check);
             tasks.repeat(STORAGE_INTERVAL_MILLIS, "the sync of the durable mark", durableMark::sync);
             tasks.repeat(STORAGE_INTERVAL_MILLIS, "the snapshot scheduler", snapshotScheduler::takeIfDue);
             tasks.repeat(GROUP_CHECK_INTERVAL_MILLIS, "the check of the Raft group", watchdog::checkGroupIsOpen);
             tasks.repeat(CLOCK_INTERVAL_MILLIS, "the clock", this::advanceClock);
+            tasks.repeat(PING_INTERVAL_MILLIS, "the pings of the other members", pings::run);
         } catch (IOException | RuntimeException e) {
             server.close();
             throw e;
@@ -299,7 +312,7 @@ public final class RaftReplica implements Replica {
     public Optional<String> notReady() {
         Leadership now = leadership.current();
         if (!now.leads()) {
-            return now.leader().isEmpty() ? Optional.of("it knows no leader") : followerReadiness.notReadyReason();
+            return now.leader().isEmpty() ? Optional.of("no leader is known") : followerReadiness.notReadyReason();
         }
         return quorumContact.unconfirmedNanos() <= electionTimeouts.max().toNanos()
                 ? Optional.empty()
@@ -356,18 +369,18 @@ public final class RaftReplica implements Replica {
 
     @Override
     public void addListener(ReplicaListener listener) {
-        leadership.addListener(listener);
+        listeners.add(listener);
     }
 
     private final class StateMachineListener implements RegistryStateMachine.Listener {
         @Override
         public void onEntry(AppliedEntry entry) {
-            leadership.publishEntry(entry);
+            listeners.onEntry(entry);
         }
 
         @Override
         public void onEvents(List<EventRecord> events) {
-            leadership.publishEvents(events);
+            listeners.onEvents(events);
         }
 
         @Override
@@ -378,7 +391,7 @@ public final class RaftReplica implements Replica {
         @Override
         public void onStateApplied(RegistryState state) {
             revisionWaiters.onProgress(state.revision());
-            leadership.publishState(state);
+            listeners.onApplied(state);
         }
 
         @Override
@@ -424,7 +437,7 @@ public final class RaftReplica implements Replica {
             if (!tasks.isClosed()) {
                 fatal.end(
                         Fatal.Cause.DEFECT,
-                        "Ratis stopped by itself",
+                        "Ratis stopped without a request",
                         new IllegalStateException("unexpected shutdown of the Raft server"));
             }
         }
@@ -480,24 +493,12 @@ public final class RaftReplica implements Replica {
         return admin.members();
     }
 
-    /** Creates a pinger for the Raft ports of other members. */
-    public RaftPortPinger portPinger() {
-        return new RaftPortPinger(connector);
-    }
-
-    /** The number of log entries that each other member has not confirmed to this leader; 0 on other nodes. */
-    private Map<String, Long> followerLag() {
-        long last = leadership.current().leads() ? log().getNextIndex() - 1 : 0;
-        return members().stream()
-                .filter(peer -> !peer.node().equals(node()))
-                .collect(Collectors.toMap(
-                        Peer::node,
-                        peer -> Math.max(
-                                0,
-                                last
-                                        - quorumContact.matchIndex(
-                                                GroupAdmin.raftPeer(peer).getId())),
-                        Math::max));
+    /**
+     * The newest ping of the Raft port of another member. Completes with the round-trip time, or fails if the member does not
+     * answer. Each member is pinged once a second.
+     */
+    public CompletableFuture<Duration> newestPing(Peer member) {
+        return pings.newest(member);
     }
 
     /**
@@ -519,28 +520,7 @@ public final class RaftReplica implements Replica {
 
     @Override
     public CompletableFuture<List<Peer>> answeringMembers() {
-        long started = System.nanoTime();
-        quorumContact.requestConfirmations();
-        return answeringMembersSince(started);
-    }
-
-    /** Completes when all members have answered, or after the longest election timeout. */
-    private CompletableFuture<List<Peer>> answeringMembersSince(long started) {
-        if (!leadership.current().leads()) {
-            return CompletableFuture.failedFuture(leadership.notLeaderError());
-        }
-        Set<RaftPeerId> confirmed = quorumContact.confirmedSince(started);
-        List<Peer> members = members();
-        List<Peer> answering = members.stream()
-                .filter(peer -> confirmed.contains(GroupAdmin.raftPeer(peer).getId()))
-                .toList();
-        if (answering.size() == members.size()
-                || System.nanoTime() - started > electionTimeouts.max().toNanos()) {
-            return CompletableFuture.completedFuture(answering);
-        }
-        return new CompletableFuture<@Nullable Void>()
-                .completeOnTimeout(null, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)
-                .thenCompose(timeout -> answeringMembersSince(started));
+        return members.answering();
     }
 
     @Override
@@ -579,6 +559,7 @@ public final class RaftReplica implements Replica {
         tasks.close();
         groupCommit.close();
         snapshotScheduler.close();
+        pings.close();
         try {
             raiseMark();
             durableMark.sync();
@@ -629,8 +610,8 @@ public final class RaftReplica implements Replica {
         return division().getRaftLog();
     }
 
-    private LeadershipTracker.Services leadershipServices() {
-        return new LeadershipTracker.Services(quorumContact, groupCommit, this::state, failoverTimings);
+    private LeadershipTracker.Dependencies leadershipDependencies() {
+        return new LeadershipTracker.Dependencies(quorumContact, groupCommit, this::state, failoverTimings);
     }
 
     private static boolean isPortInUse(@Nullable Throwable e) {

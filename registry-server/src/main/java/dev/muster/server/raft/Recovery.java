@@ -7,6 +7,8 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;
 import dev.muster.internal.v1.Command;
+import dev.muster.server.raft.preflight.SegmentPreflight;
+import dev.muster.server.raft.preflight.StoragePreflight;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.DurableMark;
@@ -76,7 +78,7 @@ public final class Recovery {
             long durableMark = DurableMark.read(folder.durableMarkFile());
             LocatedState snapshot = new SnapshotStore(folder)
                     .newest((file, why) ->
-                            recovery.damage.add(file + " is damaged and was left out: " + why.getMessage()));
+                            recovery.damage.add(file + " is damaged and was skipped: " + why.getMessage()));
             if (snapshot != null) {
                 recovery.state = snapshot.state();
                 recovery.position = RegistryStateMachine.positionOf(snapshot);
@@ -89,7 +91,7 @@ public final class Recovery {
             recovery.applyLog(folder);
             if (recovery.position.getIndex() < 0) {
                 throw new StorageException(
-                        Kind.UNUSABLE, folder.raftFolder() + " holds nothing that can be read " + recovery.damage);
+                        Kind.UNUSABLE, folder.raftFolder() + " contains no readable data " + recovery.damage);
             }
             return new RecoveredState(
                     recovery.state,
@@ -115,7 +117,7 @@ public final class Recovery {
                         this::apply);
             } catch (IOException | IllegalStateException e) {
                 // Ratis and apply() throw IllegalStateException if entries are missing.
-                damage.add(segment.getPath() + " behind entry " + position.getIndex() + ": " + e.getMessage());
+                damage.add(segment.getPath() + " after entry " + position.getIndex() + ": " + e.getMessage());
                 return;
             }
         }
@@ -160,7 +162,8 @@ public final class Recovery {
                     .anyMatch(command -> command.getRaiseFeatureLevel().getLevel() > Limits.FEATURE_LEVEL)) {
                 throw new StorageException(
                         Kind.NEWER,
-                        "entry " + entry.getIndex() + " was written by a newer release; recover it with that");
+                        "entry " + entry.getIndex()
+                                + " was written by a newer release; use the program of that release");
             }
             return commands;
         } catch (MalformedEntryException e) {

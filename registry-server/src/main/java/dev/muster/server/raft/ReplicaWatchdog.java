@@ -90,7 +90,7 @@ final class ReplicaWatchdog {
         if (wasClosed && !tasks.isClosed()) {
             fatal.end(
                     Fatal.Cause.DEFECT,
-                    "the Raft group closed by itself",
+                    "the Raft group closed without a request",
                     new IllegalStateException("division is " + state));
         }
     }

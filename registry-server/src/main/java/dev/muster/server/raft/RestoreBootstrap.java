@@ -40,8 +40,9 @@ final class RestoreBootstrap {
         if (Files.exists(folder.raftFolder())) {
             throw new StorageException(
                     Kind.UNUSABLE,
-                    "data folder of node " + folder.identity().node() + " has a log and a backup to begin with, "
-                            + backup + "; a backup is restored into an empty folder");
+                    "data folder of node " + folder.identity().node()
+                            + " contains both a log and a backup for a new cluster, " + backup
+                            + "; restore a backup only into an empty folder");
         }
         Path draft = folder.tmpFolder().resolve(SnapshotStore.name(POSITION));
         write(read(backup), draft);
@@ -50,7 +51,7 @@ final class RestoreBootstrap {
         DurableFile.delete(backup);
     }
 
-    private static Snapshot read(Path backup) throws IOException {
+    static Snapshot read(Path backup) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(backup), 1 << 16)) {
             return SnapshotCodec.read(in);
         } catch (IOException e) {

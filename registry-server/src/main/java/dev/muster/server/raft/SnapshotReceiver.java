@@ -30,7 +30,7 @@ final class SnapshotReceiver {
      */
     InstallSnapshotReplyProto receive(RaftServer server, InstallSnapshotRequestProto chunk) throws IOException {
         if (snapshots.isInstalling()) {
-            throw new IOException("the snapshot that came before is still being read; ask again");
+            throw new IOException("the previous snapshot is still being read; try again");
         }
         if (chunk.getSnapshotChunk().getRequestIndex() == 0) {
             snapshots.deleteReceived();

@@ -2,6 +2,7 @@
 package dev.muster.server.raft;
 
 import dev.muster.server.metrics.RaftMetrics;
+import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Replica.SnapshotTaken;
 import java.io.IOException;

@@ -128,8 +128,8 @@ final class SnapshotStore implements StateMachineStorage {
             SnapshotCodec.Snapshot snapshot = SnapshotCodec.read(in, known);
             if (snapshot.header().getTerm() != position.getTerm()
                     || snapshot.header().getIndex() != position.getIndex()) {
-                throw new IOException("it says " + snapshot.header().getTerm() + "_"
-                        + snapshot.header().getIndex() + " inside");
+                throw new IOException("its header contains " + snapshot.header().getTerm() + "_"
+                        + snapshot.header().getIndex());
             }
             return new LocatedState(snapshot.state(), position.getTerm(), position.getIndex());
         }
@@ -210,7 +210,8 @@ final class SnapshotStore implements StateMachineStorage {
         LocatedState applied = load();
         if (applied == null) {
             throw new StorageException(
-                    StorageException.Kind.UNUSABLE, "no readable snapshot in " + folder + " after an install");
+                    StorageException.Kind.UNUSABLE,
+                    "no readable snapshot in " + folder + " after the installation of a snapshot");
         }
         installing = false;
         return applied;

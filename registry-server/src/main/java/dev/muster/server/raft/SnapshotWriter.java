@@ -5,9 +5,10 @@ import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.server.metrics.RaftMetrics;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Replica.SnapshotTaken;
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.v1.Reason;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,11 +65,9 @@ final class SnapshotWriter implements AutoCloseable {
         Path draft = store.draft(position);
         try {
             long bytes = writeDraft(captured, draft);
-            LocatedState readBack = SnapshotStore.read(draft, captured.state());
-            if (readBack.state().stateHash() != captured.state().stateHash()
-                    || readBack.state().chain() != captured.state().chain()) {
-                throw new IOException("what was read back differs from what was written");
-            }
+            SnapshotCodec.verify(
+                    captured.state(),
+                    SnapshotStore.read(draft, captured.state()).state());
             if (store.publish(draft, position)) {
                 // The older snapshot is useful only with the log entries after it, so they are kept.
                 purge.purgeBelow(store.oldestIndex());
@@ -77,7 +76,11 @@ final class SnapshotWriter implements AutoCloseable {
             return new SnapshotTaken(captured.index(), captured.state().revision(), bytes);
         } catch (IOException e) {
             metrics.onSnapshotFailed();
-            throw new UncheckedIOException("snapshot " + draft + ": " + e.getMessage(), e);
+            throw ReplicaException.of(
+                    Reason.REASON_LIMIT,
+                    "the snapshot could not be written: " + e
+                            + " (expected: free space and free inodes on the disk of the data folder, which the user"
+                            + " of the node can write); the log is complete, so nothing is lost");
         }
     }
 

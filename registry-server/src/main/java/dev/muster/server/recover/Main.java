@@ -61,7 +61,7 @@ public final class Main {
         }
         try {
             if (OutputDraft.exists(parsed.file())) {
-                err.println("muster: recover: " + parsed.file() + " is there already (expected: a new name)");
+                err.println("muster: recover: " + parsed.file() + " exists already (expected: a new name)");
                 return ExitCode.INVALID;
             }
             recover(parsed, OutputDraft.isStandardOutput(parsed.file()) ? err : out, err);
@@ -83,9 +83,9 @@ public final class Main {
             if (recovered.isIncomplete() && !arguments.upToDamage()) {
                 throw new StorageException(
                         StorageException.Kind.UNUSABLE,
-                        "the log can be read up to index " + recovered.index() + " only, and went to "
+                        "the log is readable only up to index " + recovered.index() + ", and contained entries up to "
                                 + recovered.highestIndex()
-                                + " at least; nothing was written (--up-to-damage takes what can be read)");
+                                + " or more; nothing was written (--up-to-damage saves the readable part)");
             }
             try (OutputDraft draft = OutputDraft.create(file)) {
                 write(recovered, draft);
@@ -94,8 +94,9 @@ public final class Main {
             out.println("recovered " + file + ": revision " + recovered.state().revision() + " of cluster "
                     + identity.clusterId() + ", " + recovered.state().catalog().instanceCount() + " instances");
             out.println("the log of " + identity.node() + " ends at term " + recovered.term() + ", index "
-                    + recovered.index() + "; up to index " + recovered.committedIndex() + " it knew of a majority");
-            err.println("next: the same on each other disk that is left; then 'muster backup restore' on each node of"
+                    + recovered.index() + "; entries up to index " + recovered.committedIndex()
+                    + " are known to be committed");
+            err.println("next: run this for each other remaining disk; then 'muster backup restore' on each node of"
                     + " the new cluster, with the file of the highest term and, among those, the highest index");
         }
     }
@@ -106,9 +107,7 @@ public final class Main {
                 new SnapshotCodec.Position(RaftReplica.GROUP, recovered.term(), recovered.index()),
                 draft.out());
         try (InputStream in = new BufferedInputStream(draft.written(), BUFFER_BYTES)) {
-            if (SnapshotCodec.read(in).state().stateHash() != recovered.state().stateHash()) {
-                throw new IOException("what was read back differs from what was written");
-            }
+            SnapshotCodec.verify(recovered.state(), SnapshotCodec.read(in).state());
         }
         draft.commit();
     }

@@ -3,7 +3,6 @@ package dev.muster.server.replica;
 
 import dev.muster.v1.Reason;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -169,25 +168,18 @@ public final class Freshness {
     }
 
     private static ReplicaException tooOld(long maxAgeMillis, @Nullable Throwable failure) {
-        String reason =
-                failure == null ? "it took longer to ask" : unwrap(failure).getMessage();
+        String reason = failure == null
+                ? "the confirmation took longer"
+                : Failures.unwrap(failure).getMessage();
         return ReplicaException.of(
                 Reason.REASON_TOO_OLD,
-                "this node cannot vouch for an age of " + maxAgeMillis + " ms (" + reason
+                "this node cannot confirm that its state is at most " + maxAgeMillis + " ms old (" + reason
                         + "); ask another node, or for an older state");
     }
 
     private static boolean lostLeadership(Throwable failure) {
-        return unwrap(failure) instanceof ReplicaException refused
+        return Failures.unwrap(failure) instanceof ReplicaException refused
                 && refused.error().getReason() == Reason.REASON_NOT_LEADER;
-    }
-
-    private static Throwable unwrap(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 
     private static CompletableFuture<Void> failed(Throwable failure) {

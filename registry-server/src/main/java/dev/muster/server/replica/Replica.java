@@ -42,7 +42,7 @@ public interface Replica extends AutoCloseable {
     default Optional<String> notReady() {
         String leader = leadership().leader();
         boolean follows = !leader.isEmpty() && !leader.equals(node());
-        return leadership().leads() || follows ? Optional.empty() : Optional.of("it knows no leader");
+        return leadership().leads() || follows ? Optional.empty() : Optional.of("no leader is known");
     }
 
     /**

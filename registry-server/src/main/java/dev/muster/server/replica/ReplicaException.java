@@ -32,6 +32,11 @@ public final class ReplicaException extends RuntimeException {
                 .build());
     }
 
+    /** Creates the error for requests that this node cannot complete because it stops. */
+    public static ReplicaException nodeStops() {
+        return of(Reason.REASON_UNAVAILABLE, "this node stops; use another one");
+    }
+
     /** The error that the client receives. */
     public Error error() {
         return error;

@@ -10,13 +10,10 @@ import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -29,9 +26,6 @@ import java.util.function.LongSupplier;
  * time.
  */
 public final class SingleReplica implements Replica {
-    /** A caller of {@link #awaitRevision}. */
-    private record Waiter(long revision, CompletableFuture<Void> reached) {}
-
     private final Peer self;
     private final Genesis genesis;
     private final LongSupplier wallMillis;
@@ -39,8 +33,8 @@ public final class SingleReplica implements Replica {
 
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
-    private final List<ReplicaListener> listeners = new CopyOnWriteArrayList<>();
-    private final List<Waiter> waiters = new ArrayList<>();
+    private final ReplicaListeners listeners = new ReplicaListeners();
+    private final ProgressWaiters revisions = new ProgressWaiters(() -> state().revision());
 
     private volatile LocatedState located = new LocatedState(RegistryState.empty(), 0, 0);
     private volatile Leadership leadership = Leadership.unknown(0);
@@ -151,16 +145,7 @@ public final class SingleReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> awaitRevision(long revision) {
-        CompletableFuture<Void> reached = new CompletableFuture<>();
-        if (state().revision() >= revision) {
-            reached.complete(null);
-        } else {
-            enqueue(() -> {
-                waiters.add(new Waiter(revision, reached));
-                completeWaiters();
-            });
-        }
-        return reached;
+        return revisions.await(revision);
     }
 
     @Override
@@ -186,7 +171,7 @@ public final class SingleReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> changeMembers(List<Peer> expected, List<Peer> target) {
-        return CompletableFuture.failedFuture(unsupported("takes no other members"));
+        return CompletableFuture.failedFuture(unsupported("accepts no other members"));
     }
 
     @Override
@@ -196,7 +181,7 @@ public final class SingleReplica implements Replica {
 
     @Override
     public CompletableFuture<SnapshotTaken> takeSnapshot() {
-        return CompletableFuture.failedFuture(unsupported("keeps nothing on disk"));
+        return CompletableFuture.failedFuture(unsupported("has no disk"));
     }
 
     @Override
@@ -226,16 +211,10 @@ public final class SingleReplica implements Replica {
     private Result apply(Command command) {
         LocatedState before = located;
         Outcome outcome = Registry.apply(before.state(), command);
-        for (ReplicaListener listener : listeners) {
-            listener.onEvents(outcome.events());
-        }
+        listeners.onEvents(outcome.events());
         located = new LocatedState(outcome.state(), command.getStamp().getTerm(), before.index() + 1);
-        if (outcome.state().revision() != before.state().revision()) {
-            completeWaiters();
-        }
-        for (ReplicaListener listener : listeners) {
-            listener.onApplied(outcome.state());
-        }
+        revisions.onProgress(outcome.state().revision());
+        listeners.onApplied(outcome.state());
         return outcome.result();
     }
 
@@ -249,30 +228,17 @@ public final class SingleReplica implements Replica {
 
     private void setLeadership(Leadership now) {
         leadership = now;
-        for (ReplicaListener listener : listeners) {
-            listener.onLeadership(now);
-        }
-    }
-
-    private void completeWaiters() {
-        for (Iterator<Waiter> iterator = waiters.iterator(); iterator.hasNext(); ) {
-            Waiter waiter = iterator.next();
-            if (state().revision() >= waiter.revision()) {
-                waiter.reached().complete(null);
-            }
-            if (waiter.reached().isDone()) {
-                iterator.remove();
-            }
-        }
+        listeners.onLeadership(now);
     }
 
     private ReplicaException notLeader() {
         return closed
-                ? ReplicaException.of(Reason.REASON_UNAVAILABLE, "node " + node() + " is closed; ask another one")
+                ? ReplicaException.of(Reason.REASON_UNAVAILABLE, "node " + node() + " is closed; use another one")
                 : ReplicaException.notLeader(node(), leadership.leaderAddress());
     }
 
     private ReplicaException unsupported(String reason) {
-        return ReplicaException.of(Reason.REASON_UNSUPPORTED, "node " + node() + " stands alone: it " + reason);
+        return ReplicaException.of(
+                Reason.REASON_UNSUPPORTED, "node " + node() + " is a registry for tests: it " + reason);
     }
 }

@@ -2,14 +2,17 @@
 package dev.muster.server.rpc;
 
 import io.grpc.ServerCall;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The listener of a call whose handler is not known yet. No message arrives before {@link #resume}, because none was
- * requested. Thread-safe.
+ * requested. Messages that the handler requests while it starts can arrive before it has returned. Thread-safe.
  */
 final class DeferredListener<ReqT> extends ServerCall.Listener<ReqT> {
+    private final Queue<ReqT> early = new ArrayDeque<>();
     private ServerCall.@Nullable Listener<ReqT> delegate;
     private boolean halfClosed;
     private boolean cancelled;
@@ -22,6 +25,9 @@ final class DeferredListener<ReqT> extends ServerCall.Listener<ReqT> {
         ServerCall.Listener<ReqT> listener = handler.get();
         delegate = listener;
         listener.onReady();
+        for (ReqT message = early.poll(); message != null; message = early.poll()) {
+            listener.onMessage(message);
+        }
         if (halfClosed) {
             listener.onHalfClose();
         }
@@ -31,6 +37,8 @@ final class DeferredListener<ReqT> extends ServerCall.Listener<ReqT> {
     public synchronized void onMessage(ReqT message) {
         if (delegate != null) {
             delegate.onMessage(message);
+        } else {
+            early.add(message);
         }
     }
 

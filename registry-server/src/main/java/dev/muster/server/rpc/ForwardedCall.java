@@ -2,7 +2,7 @@
 package dev.muster.server.rpc;
 
 import dev.muster.server.peer.ChannelPool;
-import dev.muster.server.peer.Statuses;
+import dev.muster.server.replica.Statuses;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
@@ -33,6 +33,7 @@ final class ForwardedCall<ReqT, RespT> {
             Status.Code.PERMISSION_DENIED);
 
     private static final String LEADERSHIP_MOVED = "leadership moved";
+    private static final String LEADER_LOST = "this node has lost contact with it";
 
     /** The call from the client. Also the lock for calls to it. */
     private final ServerCall<ReqT, RespT> caller;
@@ -47,8 +48,10 @@ final class ForwardedCall<ReqT, RespT> {
     private final AtomicBoolean callerPaused = new AtomicBoolean();
     /** Guarded by {@code caller}. gRPC accepts no cancellation before the start. */
     private boolean started;
-    /** The address of the leader that has replaced the one of this call; empty if it is this node. */
-    private volatile @Nullable String newLeader;
+    /** Why this node has cancelled the call to the leader; null if it has not. */
+    private volatile @Nullable String cancellation;
+    /** The address of the leader that has replaced the one of this call; empty if it is this node or unknown. */
+    private volatile String newLeader = "";
 
     ForwardedCall(
             ServerCall<ReqT, RespT> caller,
@@ -67,8 +70,8 @@ final class ForwardedCall<ReqT, RespT> {
         synchronized (caller) {
             started = true;
             leader.start(new FromLeader(), metadata);
-            if (newLeader != null) {
-                leader.cancel(LEADERSHIP_MOVED, null);
+            if (cancellation != null) {
+                leader.cancel(cancellation, null);
             }
         }
         leader.request(1);
@@ -76,16 +79,29 @@ final class ForwardedCall<ReqT, RespT> {
         return new FromCaller();
     }
 
-    /**
-     * Ends the call if it was forwarded to a former leader. The caller gets its answer when the call to the leader has ended:
-     * only then is it certain whether the request was sent.
-     */
+    /** Ends the call if it was forwarded to a former leader. */
     void onNewLeader(String newAddress) {
+        if (!address.equals(newAddress)) {
+            cancel(LEADERSHIP_MOVED, newAddress);
+        }
+    }
+
+    /** Ends the call because this node hears no leader. */
+    void onLeaderLost() {
+        cancel(LEADER_LOST, "");
+    }
+
+    /**
+     * The caller gets its answer when the call to the leader has ended: only then is it certain whether the request was
+     * sent.
+     */
+    private void cancel(String why, String newAddress) {
         synchronized (caller) {
-            if (!address.equals(newAddress) && !isEnding()) {
+            if (!isEnding()) {
                 newLeader = newAddress;
+                cancellation = why;
                 if (started) {
-                    leader.cancel(LEADERSHIP_MOVED, null);
+                    leader.cancel(why, null);
                 }
             }
         }
@@ -93,7 +109,7 @@ final class ForwardedCall<ReqT, RespT> {
 
     /** Whether the call to the leader accepts no further message. */
     private boolean isEnding() {
-        return closed.get() || newLeader != null;
+        return closed.get() || cancellation != null;
     }
 
     private void close(StatusRuntimeException status) {
@@ -121,12 +137,12 @@ final class ForwardedCall<ReqT, RespT> {
     private Error unknown(String why) {
         return Statuses.error(
                 Reason.REASON_UNKNOWN_OUTCOME,
-                "the call was passed on to " + address + " and not answered (" + why
-                        + "): it may be done, or be done later; read before you repeat it");
+                "the call was forwarded to " + address + ", which did not answer (" + why
+                        + "): it may have been executed, or may be executed later; read before you repeat it");
     }
 
     private static Error notLeader(String newAddress) {
-        return Statuses.error(Reason.REASON_NOT_LEADER, LEADERSHIP_MOVED + "; go on at the new leader").toBuilder()
+        return Statuses.error(Reason.REASON_NOT_LEADER, LEADERSHIP_MOVED + "; use the new leader").toBuilder()
                 .setLeader(newAddress)
                 .build();
     }
@@ -224,13 +240,13 @@ final class ForwardedCall<ReqT, RespT> {
         public void onClose(Status status, Metadata trailers) {
             boolean answered = status.isOk()
                     || ErrorStatus.error(status.asRuntimeException(trailers)).isPresent();
-            String moved = newLeader;
+            String cancelled = cancellation;
             if (answered || REJECTED_BY_GRPC.contains(status.getCode())) {
                 close(status, trailers);
-            } else if (moved != null) {
-                close(ErrorStatus.of(isUnary() ? broken(LEADERSHIP_MOVED) : notLeader(moved)));
+            } else if (LEADERSHIP_MOVED.equals(cancelled) && !isUnary()) {
+                close(ErrorStatus.of(notLeader(newLeader)));
             } else {
-                close(ErrorStatus.of(broken(Statuses.text(status))));
+                close(ErrorStatus.of(broken(cancelled == null ? Statuses.text(status) : cancelled)));
             }
         }
 

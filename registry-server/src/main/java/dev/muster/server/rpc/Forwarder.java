@@ -4,10 +4,12 @@ package dev.muster.server.rpc;
 import dev.muster.core.access.RequestDefinitions;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
-import dev.muster.server.peer.Statuses;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.replica.Statuses;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.service.Unary;
 import dev.muster.v1.Reason;
 import io.grpc.CallOptions;
 import io.grpc.Context;
@@ -31,7 +33,10 @@ import java.util.concurrent.TimeUnit;
  * NOT_LEADER. Thread-safe; no method blocks.
  */
 final class Forwarder implements ServerInterceptor, ReplicaListener {
-    /** The time for a former leader to end its streams itself, with the address of the new leader. */
+    /**
+     * The time for a former leader to end its streams itself, with the address of the new leader, and for a lost leader to be
+     * heard again.
+     */
     private static final Duration FORMER_LEADER_TIMEOUT = Duration.ofSeconds(1);
 
     private final String self;
@@ -83,15 +88,23 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
         }
     }
 
-    /** Ends the calls that were forwarded to a former leader. */
+    /**
+     * Ends the calls that were forwarded to a former leader, or to one that this node does not hear any more. The other nodes
+     * may still follow that leader, so callers do better to use one of them.
+     */
     @Override
     public void onLeadership(Leadership leadership) {
-        if (leadership.leads() || !leadership.leaderAddress().isEmpty()) {
-            String address = leadership.leads() ? "" : leadership.leaderAddress();
-            var unused = CompletableFuture.runAsync(
-                    () -> calls.forEach(call -> call.onNewLeader(address)),
-                    CompletableFuture.delayedExecutor(
-                            FORMER_LEADER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, executor));
+        var unused = CompletableFuture.runAsync(
+                () -> endCalls(leadership),
+                CompletableFuture.delayedExecutor(FORMER_LEADER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, executor));
+    }
+
+    private void endCalls(Leadership since) {
+        if (since.leads() || !since.leaderAddress().isEmpty()) {
+            String address = since.leads() ? "" : since.leaderAddress();
+            calls.forEach(call -> call.onNewLeader(address));
+        } else if (!leader.isKnown()) {
+            calls.forEach(ForwardedCall::onLeaderLost);
         }
     }
 

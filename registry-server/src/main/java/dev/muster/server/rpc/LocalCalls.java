@@ -2,6 +2,8 @@
 package dev.muster.server.rpc;
 
 import com.google.protobuf.ByteString;
+import dev.muster.server.rpc.access.LocalCaller;
+import dev.muster.server.rpc.service.EncodedMarshaller;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -14,17 +16,26 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the services of this node from within the process, on behalf of clients of its HTTP port. The calls pass the same
  * interceptors as those of the client port. Thread-safe.
  */
 public final class LocalCalls implements AutoCloseable {
+    /** Unary calls fail after this time. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     private final Server server;
     private final ManagedChannel channel;
 
@@ -50,9 +61,45 @@ public final class LocalCalls implements AutoCloseable {
         }
     }
 
+    /** Returns an object whose calls all fail, for code that only describes them. */
+    public static LocalCalls toNowhere() {
+        String name = InProcessServerBuilder.generateName();
+        return new LocalCalls(
+                InProcessServerBuilder.forName(name).directExecutor().build(),
+                InProcessChannelBuilder.forName(name).directExecutor().build());
+    }
+
     /** Returns a new call with the identity of the client. */
     public <Q, R> ClientCall<Q, R> call(MethodDescriptor<Q, R> method, CallOptions options, LocalCaller caller) {
         return call(method, new ParsingMarshaller<>(method.getResponseMarshaller()), options, caller);
+    }
+
+    /**
+     * Calls a method with the identity of the client. The result fails with the error of the call, or if there is no answer within
+     * {@link #TIMEOUT}.
+     */
+    public <Q, R> CompletableFuture<R> unary(MethodDescriptor<Q, R> method, Q request, LocalCaller caller) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        ClientCalls.asyncUnaryCall(call(method, options, caller), request, new StreamObserver<R>() {
+            private @Nullable R response;
+
+            @Override
+            public void onNext(R value) {
+                response = value;
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                result.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                result.complete(response);
+            }
+        });
+        return result;
     }
 
     /** Returns a new call whose responses stay encoded. A response to several streams is then the same object for all. */

@@ -2,8 +2,9 @@
 package dev.muster.server.rpc;
 
 import com.google.protobuf.ByteString;
-import dev.muster.server.peer.Statuses;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.Statuses;
+import dev.muster.server.rpc.service.EncodedMarshaller;
 import dev.muster.v1.Reason;
 import io.grpc.BindableService;
 import io.grpc.HandlerRegistry;
@@ -68,7 +69,8 @@ final class MethodRegistry extends HandlerRegistry {
 
     private static ServerCall.Listener<ByteString> reject(ServerCall<ByteString, ByteString> call) {
         StatusRuntimeException starting = Statuses.of(ReplicaException.of(
-                Reason.REASON_UNAVAILABLE, "this node starts and has no part in the cluster yet; ask another one"));
+                Reason.REASON_UNAVAILABLE,
+                "this node is starting and is not a member of the cluster yet; use another one"));
         Metadata trailers = Statuses.trailers(starting);
         call.close(starting.getStatus(), trailers);
         return new ServerCall.Listener<>() {};

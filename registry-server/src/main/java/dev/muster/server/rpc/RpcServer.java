@@ -1,10 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
+import dev.muster.bridge.xds.DiscoveryService;
 import dev.muster.core.Limits;
-import dev.muster.server.health.NodeHealth;
+import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.ChannelPool;
+import dev.muster.server.peer.LeaderLink;
+import dev.muster.server.peer.LeaderLocator;
+import dev.muster.server.rpc.access.AccessDryRun;
+import dev.muster.server.rpc.access.AccessInterceptor;
+import dev.muster.server.rpc.access.AccessMonitor;
+import dev.muster.server.rpc.access.Authenticator;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.access.CertificateRule;
+import dev.muster.server.rpc.access.DenialLog;
+import dev.muster.server.rpc.access.LocalReads;
+import dev.muster.server.rpc.access.RateInterceptor;
+import dev.muster.server.rpc.access.RequestRates;
+import dev.muster.server.rpc.service.AccessService;
+import dev.muster.server.rpc.service.Backend;
+import dev.muster.server.rpc.service.BackupsService;
+import dev.muster.server.rpc.service.ClusterService;
+import dev.muster.server.rpc.service.EventsService;
+import dev.muster.server.rpc.service.HealthReporter;
+import dev.muster.server.rpc.service.KeyspaceService;
+import dev.muster.server.rpc.service.LeaseService;
+import dev.muster.server.rpc.service.LocalNode;
+import dev.muster.server.rpc.service.NodeInfo;
+import dev.muster.server.rpc.service.PeerService;
+import dev.muster.server.rpc.service.Reads;
+import dev.muster.server.rpc.service.RegistryService;
+import dev.muster.server.rpc.service.Unary;
+import dev.muster.server.rpc.service.WatchService;
+import dev.muster.server.rpc.service.Writes;
+import dev.muster.server.rpc.session.SessionService;
 import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.GuardedTask;
 import dev.muster.server.task.TaskFailureListener;
@@ -26,6 +56,9 @@ import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -57,6 +90,9 @@ public final class RpcServer implements AutoCloseable {
 
     private static final int CANCELLED_CALLS_SECONDS = 2;
     private static final int REPLY_THREADS = 2;
+    /** Clients use at most half of the file descriptors. */
+    private static final int DESCRIPTOR_PARTS = 2;
+
     private static final long HANDSHAKE_SECONDS = 5;
     private static final long KEEPALIVE_SECONDS = 15;
     private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
@@ -64,45 +100,41 @@ public final class RpcServer implements AutoCloseable {
     private static final long CLIENT_KEEPALIVE_SECONDS = 60;
 
     private static final long STOP_MILLIS = 400;
+    private static final Duration READINESS_INTERVAL = Duration.ofMillis(250);
 
     private final NodeTls tls;
-    private final NodeInfo info;
+    private final LocalNode node;
     private final NodeMetrics metrics;
     private final CallTracer tracer;
-    private final PeerDirectory peers;
     private final TaskFailureListener failures;
     private final EventLoopGroup acceptor;
     private final EventLoopGroup connections;
     private final ExecutorService replyThreads;
     private final Executor executor;
     private final Unary unary;
-    private final NodeHealth health;
     private final HealthReporter healthReporter;
     private final Authenticator authenticator = new Authenticator(System::currentTimeMillis);
     private final ServerInterceptor callers;
     private final RequestRates rates;
+    private final AccessDryRun dryRun = new AccessDryRun(System::currentTimeMillis);
     private final MethodRegistry methods = new MethodRegistry();
     private final LocalCalls localCalls;
+    private final LocalReads localReads;
     private final Server server;
 
     /** The services that have to end their calls when the node stops. */
-    private List<AutoCloseable> services = List.of();
+    private final List<AutoCloseable> services = new ArrayList<>();
+    /** Check whether the clients of open streams still have their permissions. */
+    private final List<Runnable> accessChecks = new ArrayList<>();
 
     private boolean stopping;
     private boolean closed;
 
-    private RpcServer(
-            RpcConfig config,
-            NodeInfo info,
-            NodeHealth health,
-            NodeMetrics metrics,
-            PeerDirectory peers,
-            TaskFailureListener failures) {
+    private RpcServer(RpcConfig config, LocalNode node, NodeMetrics metrics, TaskFailureListener failures) {
         this.tls = config.tls();
-        this.info = info;
+        this.node = node;
         this.metrics = metrics;
         this.tracer = new CallTracer(metrics.calls());
-        this.peers = peers;
         this.failures = failures;
         this.acceptor = group("accept", 1);
         this.connections = group("io", config.ioThreads());
@@ -117,11 +149,12 @@ public final class RpcServer implements AutoCloseable {
                 new ThreadPoolExecutor.DiscardPolicy());
         this.executor = task -> replyThreads.execute(new GuardedTask("replies", failures, task));
         this.unary = new Unary(executor);
-        this.health = health;
-        this.healthReporter = new HealthReporter(health, executor);
-        this.callers = Caller.interceptor(info.node(), authenticator, tls);
+        this.healthReporter = new HealthReporter(node.health(), executor);
+        this.callers = Caller.interceptor(node.info().node(), authenticator, tls);
         this.rates = new RequestRates(config.requestsPerSecond(), System::nanoTime, metrics.calls()::onLimited);
-        this.localCalls = LocalCalls.start(methods, new CertificateRule(tls, authenticator), tracer);
+        CertificateRule certificates = new CertificateRule(tls, authenticator);
+        this.localCalls = LocalCalls.start(methods, certificates, tracer);
+        this.localReads = new LocalReads(node.info().node(), authenticator, certificates, rates, dryRun);
         this.server = build(config);
     }
 
@@ -130,14 +163,8 @@ public final class RpcServer implements AutoCloseable {
      *
      * @throws UncheckedIOException if the port cannot be opened
      */
-    public static RpcServer open(
-            RpcConfig config,
-            NodeInfo info,
-            NodeHealth health,
-            NodeMetrics metrics,
-            PeerDirectory peers,
-            TaskFailureListener failures) {
-        RpcServer rpc = new RpcServer(config, info, health, metrics, peers, failures);
+    public static RpcServer open(RpcConfig config, LocalNode node, NodeMetrics metrics, TaskFailureListener failures) {
+        RpcServer rpc = new RpcServer(config, node, metrics, failures);
         try {
             rpc.server.start();
         } catch (IOException e) {
@@ -149,14 +176,26 @@ public final class RpcServer implements AutoCloseable {
         return rpc;
     }
 
-    /** Adds the services of the registry. Must be called once. Checks the readiness of the node on the event loop. */
-    public synchronized void serve(Backend backend, EventLoop loop) {
+    /** Adds the service for clients of xDS, which checks permissions itself. Must be called before {@link #serve}. */
+    public synchronized void add(DiscoveryService discovery) {
+        services.add(discovery);
+        accessChecks.add(discovery::checkAccess);
+        methods.add(discovery, callers, new RateInterceptor(rates));
+    }
+
+    /**
+     * Adds the services of the registry. Must be called once.
+     *
+     * @param leader knows the leader, to which {@code link} forwards calls
+     * @param loop runs periodic checks of readiness and access
+     */
+    public synchronized void serve(Backend backend, LeaderLocator leader, LeaderLink link, EventLoop loop) {
+        NodeInfo info = node.info();
         Reads reads = new Reads(backend.replica(), backend.freshness(), backend.events());
         Writes writes = new Writes(backend.replica(), unary);
-        Forwarder forwarder = new Forwarder(backend.replica().node(), backend.leader(), backend.leaderLink(), executor);
+        Forwarder forwarder = new Forwarder(info.node(), leader, link, executor);
         DenialLog denials = DenialLog.start(loop, backend.reports(), metrics.calls());
-        AccessRehearsal rehearsal = new AccessRehearsal(System::currentTimeMillis);
-        SessionService sessions = new SessionService(new SessionService.Needs(
+        SessionService sessions = new SessionService(new SessionService.Dependencies(
                 info,
                 backend.replica(),
                 reads,
@@ -164,20 +203,27 @@ public final class RpcServer implements AutoCloseable {
                 executor,
                 this::connectionThread,
                 denials,
-                rehearsal,
+                dryRun,
                 rates));
-        BackupsService backups = new BackupsService(info, backend.replica(), reads, backend.entries(), metrics);
-        services = List.of(backups, sessions);
+        BackupsService backups =
+                new BackupsService(info, backend.replica(), reads, backend.entries(), metrics::onBackup);
+        services.addAll(List.of(backups, sessions));
         WatchService watches = new WatchService(info, backend);
-        ClusterService cluster = new ClusterService(info, backend, health, tls, unary, System::nanoTime);
+        ClusterService cluster = new ClusterService(
+                node,
+                backend,
+                () -> tls.certificateExpiry().getOrDefault(NodeTls.NODE, Instant.EPOCH),
+                unary,
+                System::nanoTime);
+        accessChecks.addAll(List.of(sessions::checkAccess, watches::checkAccess));
         RateInterceptor limiter = new RateInterceptor(rates);
-        AccessInterceptor access = new AccessInterceptor(backend.replica(), denials, rehearsal);
+        AccessInterceptor access = new AccessInterceptor(backend.replica(), denials, dryRun);
 
         authenticator.follow(backend.replica());
 
         backend.replica().addListener(forwarder);
         backend.replica().addListener(sessions);
-        backend.replica().addListener(AccessMonitor.start(loop, executor, sessions::checkAccess, watches::checkAccess));
+        backend.replica().addListener(AccessMonitor.start(loop, executor, accessChecks));
         for (BindableService service : List.of(
                 new RegistryService(reads, writes, unary),
                 new LeaseService(backend.replica(), backend.keepAlives(), writes, unary),
@@ -185,20 +231,32 @@ public final class RpcServer implements AutoCloseable {
                 sessions,
                 cluster,
                 watches,
-                new AccessService(backend.replica(), backend.freshness(), writes, rehearsal, unary),
+                new AccessService(backend.replica(), backend.freshness(), writes, dryRun, unary),
                 new EventsService(backend.events(), reads, unary),
                 backups)) {
             methods.add(service, callers, forwarder, limiter, access);
         }
-        methods.add(new PeerService(peers, backend, unary), tls.nodesOnly(), callers, forwarder, access);
+        methods.add(new PeerService(node.peers(), backend, unary), tls.nodesOnly(), callers, forwarder, access);
         methods.complete();
-        healthReporter.follow(backend.replica(), loop);
+        healthReporter.follow(backend.replica());
+        loop.every(READINESS_INTERVAL, healthReporter::reportSoon);
         metrics.followStatus(cluster::status);
+        metrics.followKeepers(() -> {
+            ServiceEntry keepers = backend.replica().state().catalog().service("muster", "keeper");
+            return keepers == null ? 0 : keepers.size();
+        });
+        metrics.followBackups(
+                () -> RegularBackups.count(backend.replica().state().catalog()));
     }
 
     /** The identity of this node. */
     public NodeInfo node() {
-        return info;
+        return node.info();
+    }
+
+    /** The release of this node. */
+    public String version() {
+        return node.info().version();
     }
 
     /** The metrics of this node. */
@@ -219,6 +277,11 @@ public final class RpcServer implements AutoCloseable {
     /** Calls the services of this port from within the process. */
     public LocalCalls localCalls() {
         return localCalls;
+    }
+
+    /** Admits clients of the process that read the state of this node themselves. */
+    public LocalReads localReads() {
+        return localReads;
     }
 
     /** The port number. */
@@ -305,9 +368,10 @@ public final class RpcServer implements AutoCloseable {
         methods.add(healthReporter.service());
         methods.add(ProtoReflectionServiceV1.newInstance());
         methods.add(reflectionForOlderTools());
-        methods.add(new PeerService(peers, null, unary), tls.nodesOnly(), callers);
+        methods.add(new PeerService(node.peers(), null, unary), tls.nodesOnly(), callers);
         return NettyServerBuilder.forAddress(config.address(), tls.clientPort())
-                .channelFactory(() -> new BoundedServerChannel(config::maxConnections))
+                .channelFactory(() -> new BoundedServerChannel(
+                        () -> Math.min(config.maxConnections(), FileDescriptors.maxConnections(DESCRIPTOR_PARTS))))
                 .bossEventLoopGroup(acceptor)
                 .workerEventLoopGroup(connections)
                 .directExecutor()

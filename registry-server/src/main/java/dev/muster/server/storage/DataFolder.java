@@ -118,7 +118,9 @@ public final class DataFolder implements AutoCloseable {
             return new DataFolder(root, FolderLock.take(root), identity, Files.exists(root.resolve("clean")), "", "");
         } catch (IOException e) {
             throw new StorageException(
-                    Kind.IO, root + " cannot be read and locked: " + e + "; copy it to where it can", e);
+                    Kind.IO,
+                    root + " cannot be read and locked: " + e + "; copy it to a folder where this is possible",
+                    e);
         }
     }
 
@@ -131,7 +133,7 @@ public final class DataFolder implements AutoCloseable {
         Identity identity = Files.exists(file) ? Identity.decode(Files.readAllBytes(file)) : null;
         if (identity != null && identity.phase() == Identity.Phase.JOINING && !identity.matches(node, clusterName)) {
             new Quarantine(root)
-                    .mark("cluster " + identity.clusterName() + " has not let it in as node " + identity.node());
+                    .mark("cluster " + identity.clusterName() + " has not admitted it as node " + identity.node());
         }
     }
 
@@ -146,7 +148,7 @@ public final class DataFolder implements AutoCloseable {
             checkOwner(root, readIdentity(file, root), node, clusterName);
         }
         Optional<String> reason = quarantine.moveContent();
-        return "set the data folder aside in " + quarantine.destination() + " and begins with an empty one"
+        return "moved the data to " + quarantine.destination() + " and starts with an empty data folder"
                 + reason.map(text -> ": " + text).orElse("");
     }
 
@@ -162,7 +164,7 @@ public final class DataFolder implements AutoCloseable {
         } else if (Files.exists(root.resolve("raft"))) {
             throw new StorageException(
                     Kind.UNUSABLE,
-                    file + " is missing beside a log; if the rest of the cluster is healthy, empty " + root
+                    file + " is missing although there is a log; if the rest of the cluster is healthy, empty " + root
                             + " and start the node again: it rejoins and catches up");
         }
         refuseForeignFiles(root);
@@ -185,7 +187,7 @@ public final class DataFolder implements AutoCloseable {
                 throw new StorageException(
                         Kind.FOREIGN,
                         tmp + " contains files, but " + root
-                                + " is not the data folder of a node; give the node a folder of its own");
+                                + " is not the data folder of a node; give each node its own folder");
             }
         }
     }
@@ -235,13 +237,20 @@ public final class DataFolder implements AutoCloseable {
     /** Instructions for the operator of a node that cannot continue with the data in this folder. */
     public String rejoinInstructions() {
         return "if the rest of the cluster is healthy, 'muster members rejoin " + identity.node() + " --data " + root
-                + "' sets the folder aside; start the node then: it rejoins under a new storage id and catches up";
+                + "' renames the folder; then start the node: it rejoins under a new storage id and catches up";
     }
 
     /** Instructions for the operator of a node that is no longer a member. */
     public String readmissionInstructions() {
-        return "to let it in again, empty " + root + " and start it; if 'muster members ls' does not show "
+        return "to admit it again, empty " + root + " and start it; if 'muster members ls' does not show "
                 + identity.node() + ", run 'muster members add " + identity.node() + "', too";
+    }
+
+    /** Instructions for the operator of a node whose cluster continues at the standby site. */
+    public String successionInstructions() {
+        return "what this site wrote since then is only in " + root + ": 'muster recover FILE --data " + root
+                + "' makes a backup of it; to use this host again, empty the folder and name the members of the other"
+                + " cluster in `peers`";
     }
 
     /**
@@ -252,7 +261,7 @@ public final class DataFolder implements AutoCloseable {
         try {
             new Quarantine(root).mark(reason);
         } catch (IOException e) {
-            throw new StorageException(Kind.IO, "cannot mark " + root + " as not to be used: " + e, e);
+            throw new StorageException(Kind.IO, "cannot mark " + root + " as unusable: " + e, e);
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.testing;
 
+import dev.muster.config.HostPort;
 import dev.muster.core.Limits;
 import dev.muster.internal.v1.FetchDigestsResponse;
 import dev.muster.internal.v1.Genesis;
@@ -15,10 +16,11 @@ import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.SingleReplica;
-import dev.muster.server.rpc.NodeInfo;
-import dev.muster.server.rpc.PeerDirectory;
 import dev.muster.server.rpc.RpcConfig;
 import dev.muster.server.rpc.RpcServer;
+import dev.muster.server.rpc.service.LocalNode;
+import dev.muster.server.rpc.service.NodeInfo;
+import dev.muster.server.rpc.service.PeerDirectory;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.v1.Reason;
 import java.net.InetAddress;
@@ -72,10 +74,8 @@ public final class MusterTestServer implements AutoCloseable {
     private static RpcServer open(int port) {
         return RpcServer.open(
                 RpcConfig.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
-                new NodeInfo(NODE, NODE, GROUP, "test"),
-                new NodeHealth(),
+                new LocalNode(new NodeInfo(NODE, NODE, GROUP, "test"), new NodeHealth(), new NoPeers()),
                 new NodeMetrics("test"),
-                new NoPeers(),
                 MusterTestServer::onTaskFailure);
     }
 
@@ -132,7 +132,7 @@ public final class MusterTestServer implements AutoCloseable {
             throw new IllegalStateException("the registry is closed (expected: restart() after stop())");
         }
         if (!running) {
-            rpc = open(Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
+            rpc = open(HostPort.parse(endpoint).port());
             services = serve(replica, rpc, calls);
             running = true;
         }
@@ -161,7 +161,7 @@ public final class MusterTestServer implements AutoCloseable {
 
         @Override
         public CompletableFuture<Void> report(ReportRequest request) {
-            return refuse("a test server takes no reports; start a cluster for that");
+            return refuse("a test server accepts no reports of other nodes");
         }
 
         @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.tls;
 
+import dev.muster.address.HostResolver;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.config.TlsMode;
 import dev.muster.server.raft.transport.PeerSecurity;
@@ -159,7 +160,8 @@ public final class NodeTls {
 
     /** Returns a builder of a channel to the client port of another node, at {@code host:port}. */
     public NettyChannelBuilder channelTo(String address) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address).directExecutor();
+        NettyChannelBuilder builder =
+                NettyChannelBuilder.forTarget(HostResolver.target(address, 0)).directExecutor();
         return outgoing.map(builder::sslContext).orElseGet(builder::usePlaintext);
     }
 }

@@ -3,9 +3,9 @@ package dev.muster.server.watch;
 
 import com.google.protobuf.ByteString;
 import dev.muster.core.hash.Fingerprint;
+import dev.muster.core.hash.OpaqueToken;
 import dev.muster.core.name.ServiceName;
-import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * The position of a client's copy of a service: cluster, group, epoch and revision. The encoded form is opaque to
@@ -18,43 +18,21 @@ import org.jspecify.annotations.Nullable;
  * @param revision the copy contains all changes up to this revision
  */
 record ResumeToken(long history, long epochId, long epochOrdinal, long revision) {
-    private static final byte FORMAT = 1;
-    private static final int SIZE = 1 + 5 * Long.BYTES;
-
     static long history(String clusterId, String groupId) {
         return Fingerprint.mix(Fingerprint.of(clusterId), Fingerprint.of(groupId));
     }
 
     ByteString encode(ServiceName service) {
-        ByteBuffer bytes = ByteBuffer.allocate(SIZE)
-                .put(FORMAT)
-                .putLong(history)
-                .putLong(epochId)
-                .putLong(epochOrdinal)
-                .putLong(revision)
-                .putLong(checksum(service));
-        return ByteString.copyFrom(bytes.flip());
+        return OpaqueToken.encode(new long[] {history, epochId, epochOrdinal, revision}, context(service));
     }
 
-    /** Decodes a token of this service; null if the bytes are not a valid token of it. */
-    static @Nullable ResumeToken decode(ByteString token, ServiceName service) {
-        if (token.size() != SIZE || token.byteAt(0) != FORMAT) {
-            return null;
-        }
-        ByteBuffer bytes = token.asReadOnlyByteBuffer();
-        bytes.get();
-        ResumeToken decoded = new ResumeToken(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
-        return bytes.getLong() == decoded.checksum(service) ? decoded : null;
+    /** Decodes a token of this service; empty if the bytes are not a valid token of it. */
+    static Optional<ResumeToken> decode(ByteString token, ServiceName service) {
+        return OpaqueToken.decode(token, 4, context(service))
+                .map(numbers -> new ResumeToken(numbers[0], numbers[1], numbers[2], numbers[3]));
     }
 
-    private long checksum(ServiceName service) {
-        return Fingerprint.mix(
-                FORMAT,
-                history,
-                epochId,
-                epochOrdinal,
-                revision,
-                Fingerprint.of(service.namespace()),
-                Fingerprint.of(service.service()));
+    private static long[] context(ServiceName service) {
+        return new long[] {Fingerprint.of(service.namespace()), Fingerprint.of(service.service())};
     }
 }

@@ -75,7 +75,7 @@ public final class WatchHub implements ReplicaListener {
     private final AtomicBoolean roundQueued = new AtomicBoolean();
     private final AtomicInteger watches = new AtomicInteger();
     private final Map<ServiceName, WatchedService> services = new HashMap<>();
-    private final Set<WatchStream> streams = new LinkedHashSet<>();
+    private final Set<WatchSubscriptions> streams = new LinkedHashSet<>();
     /** Whether there is any stream. Written on the event loop. */
     private volatile boolean watched;
 
@@ -112,8 +112,8 @@ public final class WatchHub implements ReplicaListener {
     }
 
     /** Opens a stream that can contain several watches. */
-    public WatchStream open(WatchSink sink) {
-        WatchStream stream = new WatchStream(this, sink, loop);
+    public WatchSubscriptions open(WatchSink sink) {
+        WatchSubscriptions stream = new WatchSubscriptions(this, sink, loop);
         loop.execute(() -> {
             streams.add(stream);
             watched = true;
@@ -201,7 +201,7 @@ public final class WatchHub implements ReplicaListener {
         }
     }
 
-    void closed(WatchStream stream) {
+    void closed(WatchSubscriptions stream) {
         streams.remove(stream);
         watched = !streams.isEmpty();
     }
@@ -232,7 +232,7 @@ public final class WatchHub implements ReplicaListener {
         long revisionBefore = current.revision();
         try {
             catchUp();
-            for (WatchStream stream : List.copyOf(streams)) {
+            for (WatchSubscriptions stream : List.copyOf(streams)) {
                 stream.flush();
             }
         } finally {
@@ -266,7 +266,7 @@ public final class WatchHub implements ReplicaListener {
                 .build()
                 .toByteString();
         int remaining = streams.size() / PROGRESS_BATCHES + 1;
-        for (WatchStream stream : List.copyOf(streams)) {
+        for (WatchSubscriptions stream : List.copyOf(streams)) {
             if (remaining == 0) {
                 loop.schedule(BATCH_INTERVAL, this::sendProgress);
                 return;

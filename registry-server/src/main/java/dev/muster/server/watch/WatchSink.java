@@ -7,7 +7,7 @@ import dev.muster.v1.Error;
 /** The output of a watch stream. Called only on the event loop of the {@link WatchHub}; no method may block. */
 public interface WatchSink {
     /**
-     * Whether the client can receive more frames. The implementation calls {@link WatchStream#ready()} when it can
+     * Whether the client can receive more frames. The implementation calls {@link WatchSubscriptions#ready()} when it can
      * again.
      */
     boolean isReady();

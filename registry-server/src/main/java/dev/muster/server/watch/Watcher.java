@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * decreases within an epoch. Confined to the event loop of the hub.
  */
 final class Watcher {
-    private final WatchStream owner;
+    private final WatchSubscriptions owner;
     private final long watch;
     private final WatchedService service;
     private final long history;
@@ -34,7 +34,7 @@ final class Watcher {
     /** Whether the next snapshot replaces a copy that cannot be updated. */
     private boolean reset;
 
-    private Watcher(WatchStream owner, long watch, WatchedService service, long history) {
+    private Watcher(WatchSubscriptions owner, long watch, WatchedService service, long history) {
         this.owner = owner;
         this.watch = watch;
         this.service = service;
@@ -42,21 +42,21 @@ final class Watcher {
     }
 
     /** Creates a watch whose client has no copy yet. */
-    static Watcher withoutCopy(WatchStream owner, long watch, WatchedService service, long history) {
+    static Watcher withoutCopy(WatchSubscriptions owner, long watch, WatchedService service, long history) {
         Watcher watcher = new Watcher(owner, watch, service, history);
         watcher.needsSnapshot = true;
         return watcher;
     }
 
     /** Creates a watch whose client has a copy from another cluster or epoch. */
-    static Watcher withForeignCopy(WatchStream owner, long watch, WatchedService service, long history) {
+    static Watcher withForeignCopy(WatchSubscriptions owner, long watch, WatchedService service, long history) {
         Watcher watcher = new Watcher(owner, watch, service, history);
         watcher.startOver();
         return watcher;
     }
 
     /** Creates a watch whose client has a copy with all changes up to this revision. */
-    static Watcher resumed(WatchStream owner, long watch, WatchedService service, long history, long revision) {
+    static Watcher resumed(WatchSubscriptions owner, long watch, WatchedService service, long history, long revision) {
         Watcher watcher = new Watcher(owner, watch, service, history);
         watcher.sentRevision = revision;
         watcher.serviceRevision = revision;
@@ -64,7 +64,7 @@ final class Watcher {
         return watcher;
     }
 
-    WatchStream owner() {
+    WatchSubscriptions owner() {
         return owner;
     }
 
@@ -121,6 +121,7 @@ final class Watcher {
                 .setHeader(header)
                 .setReset(reset)
                 .setResumeToken(token(state))
+                .setWatches(service.watchers().size())
                 .build();
         return WatchFrames.snapshot(fields, service.snapshotBody());
     }
@@ -131,6 +132,7 @@ final class Watcher {
                 .setHeader(header)
                 .setFromRevision(sentRevision)
                 .setResumeToken(token(state))
+                .setWatches(service.watchers().size())
                 .build();
         return WatchFrames.delta(fields, entry == null ? ByteString.EMPTY : service.deltaBody(entry, serviceRevision));
     }

@@ -5,12 +5,14 @@
  */
 import { get } from './api.js';
 import * as events from './events.js';
+import * as hosts from './hosts.js';
 import { html, render } from './html.js';
 import * as instance from './instance.js';
 import * as keepers from './keepers.js';
 import * as keyspace from './keyspace.js';
 import * as keyspaces from './keyspaces.js';
 import { recentLeaderChanges } from './leader-changes.js';
+import * as locks from './locks.js';
 import * as nodes from './nodes.js';
 import * as overview from './overview.js';
 import { Refresher } from './refresher.js';
@@ -21,7 +23,7 @@ import { Shell } from './shell.js';
 import { followEvents } from './stream.js';
 import { addRevision } from './throughput.js';
 
-const PAGES = { __proto__: null, '': overview, services, nodes, events, keyspaces, keepers };
+const PAGES = { __proto__: null, '': overview, services, hosts, nodes, events, keyspaces, locks, keepers };
 
 const CLUSTER_INTERVAL_MILLIS = 1_000;
 
@@ -52,10 +54,6 @@ function open() {
     { route, page: pageOf(route.segments) },
     isSamePage ? {} : { data: undefined, error: undefined },
   );
-  if (isSamePage && state.page.filtersLocally) {
-    draw();
-    return;
-  }
   content?.stop();
   const refresher = new Refresher(async () => {
     const result = await state.page.load(route).then(

@@ -2,12 +2,12 @@
 /** The kinds of events that keepers write, in plain words. Other programs have kinds of their own. */
 export const INCIDENTS = {
   __proto__: null,
-  start_microservices_stopped_outside_muster_before: 'ended, is started again',
+  start_microservices_stopped_outside_muster_before: 'ended, is restarted',
   start_microservices_stopped_outside_muster_after: 'started again',
-  start_technical_processes_stopped_outside_muster_before: 'ended, is started again',
+  start_technical_processes_stopped_outside_muster_before: 'ended, is restarted',
   start_technical_processes_stopped_outside_muster_after: 'started again',
   process_pid_is_not_alive: 'ended',
-  process_pid_is_not_alive_add_to_restart_list: 'is going to be started again',
+  process_pid_is_not_alive_add_to_restart_list: 'will be restarted',
   process_hung: 'hung',
   crash_loop_backoff: 'ended again, its next start is delayed',
   gave_up: 'given up after too many restarts',
@@ -15,6 +15,6 @@ export const INCIDENTS = {
   memory_error_with_restart_after: 'replaced by a larger process',
   memory_error_without_restart: 'ran out of memory, keeps running',
   routes_kept_back: 'proxy refused new routes',
-  not_listed: 'runs, but is not listed',
+  not_listed: 'runs, but is not registered',
   interrupted: 'keeper ended before it reported the result',
 };

@@ -5,8 +5,8 @@ import { newestEvents } from './event-log.js';
 import { EventTable } from './event-table.js';
 import { explain } from './explanation.js';
 import { html } from './html.js';
-import { withLastData } from './last-data.js';
-import { Action, Facts, Level, Link, Literal, Time } from './parts.js';
+import { isLock } from './locks.js';
+import { Action, Facts, HostLink, Level, Link, Literal, Time } from './parts.js';
 import { REASONS, levelOf } from './reasons.js';
 import { hostAndPort } from './text.js';
 
@@ -16,7 +16,7 @@ export const title = ({ segments: [, , service, id] }) => `${service}/${id}`;
 
 export async function load({ segments: [, namespace, service, id] }) {
   const [lines, events] = await Promise.all([
-    explain({ namespace, service, id }).then((lines) => withLastData(lines, { namespace, service })),
+    explain({ namespace, service, id }),
     newestEvents({ namespace, service, id }),
   ]);
   return { lines, events: events.slice(0, SHOWN_EVENTS) };
@@ -24,7 +24,7 @@ export async function load({ segments: [, namespace, service, id] }) {
 
 const Explanation = ({ line, next }) => html`<p class="explanation">
   <${Level} level=${levelOf(line)}>${REASONS[line.reason][0]}<//>${' '}
-  <span class="sentence"><${Literal} text=${line.text} /></span>${' '}
+  <span class="sentence"><${Literal} text=${line.explanation} /></span>${' '}
   ${line.event && html`<${Time} at=${line.event.time} />`}
   ${next && html`<span class="hint">Next: ${next}</span>`}
 </p>`;
@@ -45,7 +45,7 @@ const StatusAction = ({ instance }) =>
       />`;
 
 const endpoint = ({ name, protocol, ...address }) =>
-  html`<div key=${name}><${Literal} text=${`${name}: ${protocol}://${hostAndPort(address)}`} /></div>`;
+  html`<div key=${name}><${HostLink} host=${address.host} text=${`${name}: ${protocol}://${hostAndPort(address)}`} /></div>`;
 
 const Data = ({ title, instance }) => html`
   <h2>${title}</h2>
@@ -70,10 +70,10 @@ export function view({ lines: [line, ...older], events }, { segments: [, namespa
   return html`
     <p><${Link} to=${['services', namespace, service]} text=${`All instances of ${service}`} /></p>
     <${Explanation} line=${line} next=${REASONS[line.reason][2]} />
-    ${line.instance && html`<${StatusAction} instance=${line.instance} /><${Data} title="Data" instance=${line.instance} />`}
-    ${line.former && html`<${Data} title="Last known data" instance=${line.former} />`}
+    ${line.registered && !isLock(line) && html`<${StatusAction} instance=${line} />`}
+    ${line.endpoints && html`<${Data} title=${line.registered ? 'Data' : 'Last known data'} instance=${line} />`}
     ${older.length > 0 && html`<h2>Earlier processes</h2>`}
-    ${older.map((each) => html`<${Explanation} key=${each.text} line=${each} />`)}
+    ${older.map((each) => html`<${Explanation} key=${each.explanation} line=${each} />`)}
     <h2>Events</h2>
     <${EventTable} events=${events} />
     <p><${Link} to=${['events']} parameters=${{ namespace, service, id }} text="All events of this instance" /></p>`;

@@ -18,26 +18,26 @@ export async function load() {
     explain({ namespace: 'muster', service: 'keeper' }),
     newestEvents({ types: 'client,client-interrupted,keeper-lost,keeper-back' }),
   ]);
-  const current = lines.filter((line) => line.instance || isLost(line)).sort(byTrouble);
+  const current = lines.filter((line) => line.registered || isLost(line)).sort(byTrouble);
   const keepers = await Promise.all(current.map(async (line) => ({ ...line, units: await unitsOf(line) })));
   const incidents = reports.filter(({ type, kind }) => type.startsWith('keeper') || kind in INCIDENTS);
   return { keepers, incidents: incidents.slice(0, SHOWN_INCIDENTS) };
 }
 
 /** A keeper registers its units under its own lease. */
-async function unitsOf({ instance }) {
-  if (!instance) {
+async function unitsOf({ registered, lease }) {
+  if (!registered) {
     return [];
   }
   const newest = new Map();
-  for (const event of await newestEvents({ lease: instance.lease, types: INSTANCE_EVENTS })) {
+  for (const event of await newestEvents({ lease, types: INSTANCE_EVENTS })) {
     const name = `${event.namespace}/${event.service}/${event.id}`;
     newest.set(name, newest.get(name) ?? event);
   }
   return [...newest.values()].filter(({ service, status }) => status && service !== 'keeper');
 }
 
-const LOST = 'Next: start the keeper on this host. Its units may still run, unlisted.';
+const LOST = 'Next: start the keeper on this host. Its units may still run.';
 
 const unit = ({ namespace, service, id }) => html`<div key=${`${namespace}/${service}/${id}`}>
   <${Link} to=${['services', namespace, service, id]} text=${`${service}/${id}`} />

@@ -4,7 +4,7 @@ import { Failover, lastFailover } from './failover.js';
 import { html } from './html.js';
 import { NodeTable } from './nodes.js';
 import { Link } from './parts.js';
-import { loadServices } from './service-list.js';
+import { findServices } from './service-list.js';
 import { ServiceTable } from './services.js';
 import { count } from './text.js';
 import { Throughput } from './throughput.js';
@@ -16,24 +16,22 @@ export const title = () => 'Overview';
 export const showsCluster = true;
 
 export async function load() {
-  const [services, failover] = await Promise.all([loadServices(), lastFailover()]);
-  return { services, failover };
+  const [found, failover] = await Promise.all([findServices({ onlyTroubled: true }), lastFailover()]);
+  return { found, failover };
 }
 
-function Services({ services }) {
-  const trouble = services.filter(({ level }) => level !== 'ok');
-  if (!trouble.length) {
-    const all = count(services.length, 'service');
-    return html`<p>All instances of <${Link} to=${['services']} text=${all} /> serve.</p>`;
+function Services({ services, total, troubled }) {
+  if (!troubled) {
+    return html`<p>All instances of <${Link} to=${['services']} text=${count(total, 'service')} /> serve.</p>`;
   }
-  const more = `All ${count(trouble.length, 'service')} with trouble`;
-  return html`<${ServiceTable} services=${trouble.slice(0, MAX_SERVICES)} />
-    ${trouble.length > MAX_SERVICES && html`<p><${Link} to=${['services']} parameters=${{ trouble: true }} text=${more} /></p>`}
-    <p><${Link} to=${['services']} text=${`All ${count(services.length, 'service')}`} /></p>`;
+  const more = `All ${count(troubled, 'service')} with trouble`;
+  return html`<${ServiceTable} services=${services.slice(0, MAX_SERVICES)} />
+    ${troubled > MAX_SERVICES && html`<p><${Link} to=${['services']} parameters=${{ trouble: true }} text=${more} /></p>`}
+    <p><${Link} to=${['services']} text=${`All ${count(total, 'service')}`} /></p>`;
 }
 
-export const view = ({ services, failover }, route, { nodes }) => html`<div class="columns">
-  <section><h2>Services</h2><${Services} services=${services} /></section>
+export const view = ({ found, failover }, route, { nodes }) => html`<div class="columns">
+  <section><h2>Services</h2><${Services} ...${found} /></section>
   <section><h2>Nodes</h2><${NodeTable} nodes=${nodes} /></section>
   <section><h2>Last change of the leader</h2><${Failover} event=${failover} /></section>
   <section><h2>Changes</h2><${Throughput} /></section>

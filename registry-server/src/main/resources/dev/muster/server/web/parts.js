@@ -18,6 +18,9 @@ export const Literal = ({ text }) => (text ? html`<bdi>${text.split(INVISIBLE).m
 /** A link to another view, see route.js. */
 export const Link = ({ to, parameters, text }) => html`<a href=${link(to, parameters)}><${Literal} text=${text} /></a>`;
 
+/** A link to everything that is registered on a host. */
+export const HostLink = ({ host, text }) => html`<${Link} to=${['hosts']} parameters=${{ host }} text=${text} />`;
+
 export const Time = ({ at }) => html`<time datetime=${at} title=${zonedTime(at)}>${ago(at)}</time>`;
 
 /** A judgement: "ok", "warn", "bad" or "off". Has a shape for each level, because not everybody sees the colour. */

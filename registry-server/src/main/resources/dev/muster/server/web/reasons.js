@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the reasons of explanation.js mean for an operator: a short word, how bad it is, and the next step. */
+/** What the reasons of explanations mean for an operator: a short word, how bad it is, and the next step. */
 export const REASONS = {
   'gave-up': [
     'given up',
@@ -9,12 +9,12 @@ export const REASONS = {
   restarting: ['restarting', 'bad', 'Wait until it serves. If it does not, muster keeper logs shows its output.'],
   'crash-loop': ['crashes', 'bad', 'On its host, muster keeper logs shows the output of its unit.'],
   'keeper-lost': ['lost', 'bad', 'Start the keeper on that host. It adopts the processes that still run.'],
-  lost: ['lost', 'bad', 'Check the process on its host. It is listed again as soon as the registry hears it.'],
+  lost: ['lost', 'bad', 'Check the process on its host. It is registered again when it sends keep-alives.'],
   expired: ['lost', 'bad', 'Check the program that renews its lease. It has to register again.'],
-  down: ['down', 'bad', 'Its process says that it cannot serve. Read the log of the process.'],
-  held: ['silent', 'warn', 'Many instances fell silent at once, so it stays listed for a while. Check their network.'],
+  down: ['down', 'bad', 'Its process reports that it cannot serve. Read the log of the process.'],
+  held: ['silent', 'warn', 'Many instances stopped sending keep-alives at once, so it stays listed for a while. Check their network.'],
   draining: ['draining', 'warn', 'Undo this if nobody is going to stop it.'],
-  starting: ['starting', 'warn', 'Wait until its process says that it is up.'],
+  starting: ['starting', 'warn', 'Wait until its process reports the status up.'],
   serving: ['serves', 'ok', ''],
   fenced: ['replaced', 'off', 'Another process has registered under its name. Give each process its own instance id.'],
   deregistered: ['removed', 'off', 'It was removed on request. It is listed again when it registers again.'],
@@ -27,9 +27,11 @@ const DAY_MILLIS = 86_400_000;
 
 export const levelOf = ({ reason }) => REASONS[reason][1];
 
+/** Whether an event is from the last day. */
+export const isRecent = ({ time }, now = Date.now()) => now - Date.parse(time) < DAY_MILLIS;
+
 /** Whether an instance ended without a request within the last day, and has not returned. */
-export const isLost = (line, now = Date.now()) =>
-  !line.instance && levelOf(line) === 'bad' && now - Date.parse(line.event.time) < DAY_MILLIS;
+export const isLost = (line, now = Date.now()) => !line.registered && levelOf(line) === 'bad' && isRecent(line.event, now);
 
 /** Sorts explanations: trouble first, then by id. */
 export const byTrouble = (a, b) => ORDER.indexOf(a.reason) - ORDER.indexOf(b.reason) || a.id.localeCompare(b.id);

@@ -12,8 +12,10 @@ function decode(segment) {
 
 export function currentRoute() {
   const [, address, parameters] = /^#?\/?([^?]*)\??(.*)$/s.exec(location.hash);
+  const segments = address.split('/').filter(Boolean).map(decode);
   return {
-    segments: address.split('/').filter(Boolean).map(decode),
+    // As in the API, a service without a namespace belongs to the default one.
+    segments: segments[0] === 'services' && segments.length === 2 ? ['services', 'default', segments[1]] : segments,
     parameters: Object.fromEntries(new URLSearchParams(parameters)),
   };
 }

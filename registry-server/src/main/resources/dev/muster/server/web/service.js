@@ -3,8 +3,7 @@
 import { explain } from './explanation.js';
 import { Field } from './field.js';
 import { html } from './html.js';
-import { withLastData } from './last-data.js';
-import { Level, Link, Literal, Time } from './parts.js';
+import { HostLink, Level, Link, Literal, Time } from './parts.js';
 import { REASONS, byTrouble, isLost, levelOf } from './reasons.js';
 import { setParameters } from './route.js';
 import { Table } from './table.js';
@@ -12,8 +11,7 @@ import { count, hostAndPort, localTime, shortName } from './text.js';
 
 export const title = ({ segments: [, namespace, service] }) => shortName(namespace, service);
 
-export const load = async ({ segments: [, namespace, service], parameters: { at } }) =>
-  withLastData(await explain({ namespace, service, at }), { namespace, service });
+export const load = ({ segments: [, namespace, service], parameters: { at } }) => explain({ namespace, service, at });
 
 const needsAction = (line) => ['bad', 'warn'].includes(levelOf(line));
 
@@ -22,9 +20,11 @@ const addressOf = ({ endpoints: [first, ...more] }) =>
 
 /** A column with data of the instance. A lost one shows its last data. */
 function text(title, valueOf) {
-  const value = ({ instance, former = instance }) => (former ? valueOf(former) : '');
+  const value = (line) => (line.endpoints ? valueOf(line) : '');
   return { title, value, cell: (line) => html`<${Literal} text=${value(line)} />` };
 }
+
+const weightOf = ({ registered, weight }) => (registered ? weight : undefined);
 
 const columns = (namespace, service) => [
   {
@@ -41,14 +41,18 @@ const columns = (namespace, service) => [
   {
     title: 'Why',
     style: 'why',
-    cell: (line) => html`<span class="sentence"><${Literal} text=${line.text} /></span>
+    cell: (line) => html`<span class="sentence"><${Literal} text=${line.explanation} /></span>
       ${needsAction(line) && html`<span class="hint">Next: ${REASONS[line.reason][2]}</span>`}`,
   },
   { title: 'Since', cell: ({ event }) => event && html`<${Time} at=${event.time} />` },
-  text('Address', addressOf),
+  {
+    ...text('Address', addressOf),
+    cell: (line) =>
+      line.endpoints && html`<${HostLink} host=${line.endpoints[0].host} text=${addressOf(line)} />`,
+  },
   text('Zone', ({ zone }) => zone),
   text('Version', ({ version }) => version),
-  { title: 'Weight', style: 'number extra', value: ({ instance }) => instance?.weight, cell: ({ instance }) => instance?.weight },
+  { title: 'Weight', style: 'number extra', value: weightOf, cell: weightOf },
 ];
 
 /** The value of an input for a local time. */
@@ -67,7 +71,7 @@ const Former = ({ open, children }) => html`<details open=${open}>
 </details>`;
 
 export function view(lines, { segments: [, namespace, service], parameters: { at } }) {
-  const isCurrent = (line) => line.instance || isLost(line, at && Date.parse(at));
+  const isCurrent = (line) => line.registered || isLost(line, at && Date.parse(at));
   const sorted = [...lines].sort(byTrouble);
   const current = sorted.filter(isCurrent);
   const former = sorted.filter((line) => !isCurrent(line));

@@ -42,8 +42,16 @@ function disconnected(nodes, error) {
   };
 }
 
-function Health({ nodes, leaderChanges, error }) {
-  const found = error ? [disconnected(nodes, error)] : nodes.length ? findings(nodes, leaderChanges) : [ASKING];
+function judge({ nodes, leaderChanges, error }) {
+  if (error) {
+    // The page below asks for the token.
+    return error.needsToken ? [] : [disconnected(nodes, error)];
+  }
+  return nodes.length ? findings(nodes, leaderChanges) : [ASKING];
+}
+
+function Health(cluster) {
+  const found = judge(cluster);
   const items = (findings) => findings.map((finding) => html`<${Finding} key=${finding.text} ...${finding} />`);
   const more = found.slice(MAX_OPEN_FINDINGS);
   return html`<section aria-label="Health" aria-live="polite">
@@ -75,13 +83,13 @@ class Content extends Component {
   }
 }
 
-export const Shell = ({ pages, page, route, data, error, cluster: { nodes, leaderChanges, error: failure } }) => html`
+export const Shell = ({ pages, page, route, data, error, cluster }) => html`
   <header>
     <a class="brand" href=${link([])}>Muster</a>
     <${Navigation} pages=${pages} current=${route.segments[0] ?? ''} />
   </header>
   <main>
-    <${Health} nodes=${nodes} leaderChanges=${leaderChanges} error=${failure} />
+    <${Health} ...${cluster} />
     <h1 tabindex="-1"><${Literal} text=${page.title(route)} /></h1>
-    <${Content} key=${route.segments.join('/')} ...${{ page, route, data, error, nodes }} />
+    <${Content} key=${route.segments.join('/')} ...${{ page, route, data, error, nodes: cluster.nodes }} />
   </main>`;

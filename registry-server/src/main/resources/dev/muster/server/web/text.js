@@ -41,6 +41,9 @@ export const zonedTime = (time) => new Date(time).toLocaleString('sv-SE', { ...D
 /** 10.0.0.1:80 or [::1]:80. */
 export const hostAndPort = ({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
+/** The host of an address with or without a port: 10.0.0.1 of 10.0.0.1:80, ::1 of [::1]:80. */
+export const hostOf = (address) => address.replace(/^\[(.*)\](:\d+)?$/, '$1').replace(/^([^:]+):\d+$/, '$1');
+
 /** a, b and c. */
 export const list = (words) => [words.slice(0, -1).join(', '), ...words.slice(-1)].filter(Boolean).join(' and ');
 

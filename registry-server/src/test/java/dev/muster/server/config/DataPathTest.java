@@ -34,8 +34,8 @@ final class DataPathTest {
     void relativePathIsShownInFullWithAWarning() {
         assertThat(resolve("data/n1", HOME)).isEqualTo(here + "/data/n1");
         assertThat(warnings)
-                .containsExactly("data: data/n1 is relative to the folder in which the node is started; write " + here
-                        + "/data/n1, or a start in another folder begins without the data");
+                .containsExactly("data: data/n1 depends on the folder in which the node is started; write " + here
+                        + "/data/n1, because a node that is started in another folder would not find its data");
     }
 
     @ParameterizedTest
@@ -59,8 +59,8 @@ final class DataPathTest {
     @ValueSource(strings = {"~", "$HOME", "${HOME}/", "~/."})
     void homeFolderItselfIsRefused(String text) {
         assertThatThrownBy(() -> resolve(text, HOME))
-                .hasMessageContaining(
-                        "data: " + text + " (expected: a folder of its own, for instance /home/ann/muster)");
+                .hasMessageContaining("data: " + text
+                        + " (expected: a folder that only this node uses, for instance /home/ann/muster)");
     }
 
     @Test

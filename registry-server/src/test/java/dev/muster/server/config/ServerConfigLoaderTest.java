@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.muster.config.HostPort;
 import dev.muster.core.Limits;
+import dev.muster.server.config.ServerConfig.Bridges;
 import dev.muster.server.config.ServerConfig.Events;
 import dev.muster.server.config.ServerConfig.Expiry;
 import dev.muster.server.config.ServerConfig.Http;
@@ -65,9 +67,11 @@ final class ServerConfigLoaderTest {
                         "127.0.0.1",
                         "muster",
                         List.of(N1),
+                        List.of(),
                         false,
                         ServerConfig.Tls.OFF,
                         new Http(true, List.of(), Optional.empty()),
+                        new Bridges(false, false, false, false),
                         100_000,
                         Preset.LAN,
                         Duration.ofMillis(500),
@@ -101,6 +105,7 @@ final class ServerConfigLoaderTest {
         values.put("listen", "0.0.0.0:7450");
         values.put("advertise", "10.0.0.2");
         values.put("cluster", "blue");
+        values.put("standby", "10.1.0.1:7440, 10.1.0.2:7440");
         values.put("insecure", "true");
         values.put("tls.mode", "allow");
         values.put("tls.ca", certificates.resolve("ca.pem").toString());
@@ -109,6 +114,10 @@ final class ServerConfigLoaderTest {
         values.put("http", "off");
         values.put("http.hosts", "muster.example.org, registry");
         values.put("http.monitoring", "0.0.0.0:7490");
+        values.put("eureka", "on");
+        values.put("consul", "on");
+        values.put("dns", "on");
+        values.put("xds", "on");
         values.put("limit.requests", "50");
         values.put("preset", "wan");
         values.put("election.timeout", "2s");
@@ -138,6 +147,7 @@ final class ServerConfigLoaderTest {
                 List.of(
                         new Member("n1", new HostPort("10.0.0.1", 7440)),
                         new Member("n2", new HostPort("10.0.0.2", 7450))),
+                List.of(new HostPort("10.1.0.1", 7440), new HostPort("10.1.0.2", 7440)),
                 true,
                 new ServerConfig.Tls(
                         TlsMode.ALLOW,
@@ -146,6 +156,7 @@ final class ServerConfigLoaderTest {
                                 certificates.resolve("n2.pem"),
                                 certificates.resolve("n2-key.pem")))),
                 new Http(false, List.of("muster.example.org", "registry"), Optional.of(new HostPort("0.0.0.0", 7490))),
+                new Bridges(true, true, true, true),
                 50,
                 Preset.WAN,
                 Duration.ofSeconds(2),
@@ -202,6 +213,7 @@ final class ServerConfigLoaderTest {
                 peers:
                   - n1=10.0.0.1:7440
                   - n2=10.0.0.2:7450
+                standby: [10.1.0.1:7440, 10.1.0.2:7440]
                 election:
                   timeout: 2s
                 snapshot:
@@ -224,6 +236,10 @@ final class ServerConfigLoaderTest {
                 http: off
                 http.hosts: [muster.example.org, registry]
                 http.monitoring: 0.0.0.0:7490
+                eureka: on
+                consul: on
+                dns: on
+                xds: on
                 limit:
                   requests: 50
                 tls:
@@ -265,13 +281,22 @@ final class ServerConfigLoaderTest {
         assertThat(effective.settings().stream().map(Setting::key))
                 .containsExactlyElementsOf(SettingKeys.ALL.stream()
                         .map(SettingKey::name)
-                        .filter(key -> !Set.of("tls.ca", "tls.cert", "tls.key", "http.hosts", "http.monitoring")
+                        .filter(key -> !Set.of(
+                                        "standby", "tls.ca", "tls.cert", "tls.key", "http.hosts", "http.monitoring")
                                 .contains(key))
                         .toList());
         assertThat(effective.describe().lines())
                 .contains(
                         "data                   /from-flag         --data",
                         "election.timeout       1500ms             preset wan");
+    }
+
+    @Test
+    void emptyStandbySiteOverridesOneInTheFile() {
+        String file = file("{node: n1, data: /data, peers: 'n1=127.0.0.1:7440', standby: '10.1.0.1:7440'}");
+
+        assertThat(load("--config", file).config().standby()).containsExactly(new HostPort("10.1.0.1", 7440));
+        assertThat(load("--config", file, "--standby=").config().standby()).isEmpty();
     }
 
     @Test
@@ -316,7 +341,7 @@ final class ServerConfigLoaderTest {
                                 + " [--node or MUSTER_NODE]",
                         "peers: n1=127.0.0.1:7440,n2 (expected: name=host:port of every first member, for instance"
                                 + " n1=10.0.0.1:7440, n2=10.0.0.2:7440; not n2) [--peers]",
-                        "data: missing (expected: the folder for all that must not be lost, for instance"
+                        "data: missing (expected: the folder for all data of the node, for instance"
                                 + " /var/lib/muster) [--data or MUSTER_DATA]",
                         "cluster: Blue Team (expected: lower-case letters, digits, '.', '_' and '-', up to 63, for"
                                 + " instance n1) [muster.yaml:4]",
@@ -350,20 +375,20 @@ final class ServerConfigLoaderTest {
         assertThatThrownBy(() -> load("--node=n1", "--data=/d", "--peers=n1=127.0.0.1:7440,n1=127.0.0.1:7450"))
                 .hasMessageContaining("(expected: each name once, not two of n1) [--peers]");
         assertThatThrownBy(() -> load("--node=n1", "--data=/d", "--peers=n1=127.0.0.1:7440,n2=127.0.0.1:7442"))
-                .hasMessageContaining("(expected: client ports on one host at least 4 apart, not n1=127.0.0.1:7440"
-                        + " and n2=127.0.0.1:7442) [--peers]");
+                .hasMessageContaining(
+                        "(expected: client ports on one host with a distance of at least 4, not n1=127.0.0.1:7440"
+                                + " and n2=127.0.0.1:7442) [--peers]");
         assertThatThrownBy(() -> load("--node=n1", "--data=/d", "--peers=n1=127.0.0.1:7440", "--listen=127.0.0.1:7450"))
                 .hasMessageContaining("listen: 127.0.0.1:7450 (expected: port 7440, as peers says of n1) [--listen]");
         assertThatThrownBy(() -> load("--node=n1", "--data=/d", "--peers=n1=127.0.0.1:7440", "--advertise=localhost"))
                 .hasMessageContaining("advertise: localhost (expected: 127.0.0.1, as peers says of n1) [--advertise]");
         assertThatThrownBy(() -> load("--node=n1", "--data=/d", "--peers=n1=0.0.0.0:7440", "--insecure"))
                 .hasMessageContaining("(expected: an address that others can call, not n1=0.0.0.0:7440) [--peers]");
-        assertThatThrownBy(() -> load("--node=n1", "--data=/d", "--peers=n1=localhost:7440,n2=muster_2:7440"))
-                .hasMessageContaining(
-                        "(expected: host names of letters, digits, '-' and '.', or no node and no client can"
-                                + " call n2=muster_2:7440) [--peers]");
+        assertThatThrownBy(() -> load("--node=n1", "--data=/d", "--peers=n1=localhost:7440,n2=-muster:7440"))
+                .hasMessageContaining("(expected: host names of letters, digits, '-', '_' and '.', or no client can"
+                        + " call n2=-muster:7440) [--peers]");
         assertThatThrownBy(() -> load("--node=n1", "--data=/d", "--peers=n1=127.0.0.1:65533"))
-                .hasMessageContaining("a port from 1 to 65532: those up to +3 are the node's, too");
+                .hasMessageContaining("a port from 1 to 65532: those up to +3 belong to the node, too");
     }
 
     @Test
@@ -374,8 +399,9 @@ final class ServerConfigLoaderTest {
         assertThatThrownBy(() -> load("--config", file("- node")))
                 .hasMessageContaining("not a list of settings (expected: key: value) [muster.yaml:1]");
         assertThatThrownBy(() -> load("--config", file("node: {a: b}\npeers: [{a: b}]")))
-                .hasMessageContaining("node: has keys of its own (expected: one value) [muster.yaml:1]")
-                .hasMessageContaining("peers: a list of something else (expected: a list of words) [muster.yaml:2]");
+                .hasMessageContaining("node: contains further keys (expected: one value) [muster.yaml:1]")
+                .hasMessageContaining(
+                        "peers: a list with other things than words (expected: a list of words) [muster.yaml:2]");
         assertThatThrownBy(() -> load("--config", file("snapshot:\n  entries: 500\nsnapshot:\n  bytes: 1MiB\n")))
                 .hasMessageContaining("snapshot: given twice (expected: all its keys in one place) [muster.yaml:3]");
     }
@@ -412,11 +438,22 @@ final class ServerConfigLoaderTest {
     /** Release 0.1.0 accepted such a name for a single node, because no other node connects to it. */
     @Test
     void invalidHostNameOfANodeThatIsAloneIsAWarning() {
-        assertThat(load("--node=n1", "--data=/d", "--peers=n1=muster_1:7440", "--insecure")
+        assertThat(load("--node=n1", "--data=/d", "--peers=n1=-muster:7440", "--insecure")
                         .warnings())
                 .singleElement()
                 .asString()
-                .startsWith("peers: no client can call n1=muster_1:7440");
+                .startsWith("peers: no client can call n1=-muster:7440");
+    }
+
+    @Test
+    void hostNamesMayHaveAnUnderscore() {
+        assertThat(load(
+                                "--node=n1",
+                                "--data=/d",
+                                "--peers=n1=app_muster_1:7440,n2=app_muster_2:7440,n3=app_muster_3:7440",
+                                "--insecure")
+                        .warnings())
+                .isEmpty();
     }
 
     private static final String SMALL = "node: n1\ndata: /größe\npeers: n1=127.0.0.1:7440\npreset: wan\n";

@@ -4,6 +4,7 @@ package dev.muster.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.config.HostPort;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +20,7 @@ final class SettingParsersTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "host", "host:", ":7440", "host:0", "host:99999", "a b:7440", "::1:7440", "host:7440/"})
     void otherAddressesAreRefused(String text) {
-        assertThatThrownBy(() -> HostPort.parse(text)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> SettingParsers.address(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

@@ -115,7 +115,7 @@ final class FoundingTest {
         others.answers("h3:1", empty("n3", "s3"));
         assertThatThrownBy(() -> founding().decide())
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("was given a backup to begin a new cluster with, but its peer n2 is a member");
+                .hasMessageContaining("has a backup for a new cluster, but its peer n2 is a member");
         assertThat(folder.identity().phase()).isEqualTo(Identity.Phase.FORMATTED);
     }
 
@@ -180,7 +180,7 @@ final class FoundingTest {
         others.answers("h3:1", empty("n3", "s3"));
         assertThatThrownBy(() -> founding().decide())
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("is at feature level 3, this version supports level 2")
+                .hasMessageContaining("is at feature level 4, this version supports level 3")
                 .extracting(e -> ((StorageException) e).kind())
                 .isEqualTo(StorageException.Kind.NEWER);
         assertThat(folder.identity().phase()).isEqualTo(Identity.Phase.FORMATTED);

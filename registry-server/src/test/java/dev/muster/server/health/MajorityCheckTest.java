@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
+@Tag("long")
 final class MajorityCheckTest {
     private static final Identity SELF =
             new Identity("n1", "00000000000000a1", "main", "cluster-1", Identity.Phase.MEMBER, List.of());

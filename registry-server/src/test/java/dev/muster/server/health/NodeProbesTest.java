@@ -18,10 +18,7 @@ final class NodeProbesTest {
     private final ScriptedReplica replica = new ScriptedReplica(Replicas.inline());
     private Phase phase = Phase.MEMBER;
     private boolean started = true;
-    private final NodeProbes probes = new NodeProbes(
-            health,
-            () -> new Identity("node-1", "disk-1", "test", "", phase, List.of()),
-            () -> started ? Optional.of(replica) : Optional.empty());
+    private NodeProbes probes = probes(true);
 
     @Test
     void memberIsReadyWhileItServes() {
@@ -43,6 +40,20 @@ final class NodeProbesTest {
         replica.progress(new Progress(0, 0, 0));
         replica.losesReadiness("it knows no leader");
         assertReady(true, "the new cluster has not elected a leader yet");
+    }
+
+    @Test
+    void newNodeWithoutPeersIsNotReadyBeforeItLeads() {
+        probes = probes(false);
+        started = false;
+        phase = Phase.FORMATTED;
+        assertReady(false, "the node is starting");
+
+        started = true;
+        phase = Phase.MEMBER;
+        replica.progress(new Progress(0, 0, 0));
+        replica.losesReadiness("it knows no leader");
+        assertReady(false, "it knows no leader");
     }
 
     @Test
@@ -68,6 +79,14 @@ final class NodeProbesTest {
     void degradedNodeIsNotReady() {
         health.setDegraded(Optional.of("the disk has taken no write for 5 s"));
         assertThat(probes.ready()).contains(new Check("health", false, "the disk has taken no write for 5 s"));
+    }
+
+    private NodeProbes probes(boolean hasPeers) {
+        return new NodeProbes(
+                health,
+                hasPeers,
+                () -> new Identity("node-1", "disk-1", "test", "", phase, List.of()),
+                () -> started ? Optional.of(replica) : Optional.empty());
     }
 
     private void assertReady(boolean ready, String text) {

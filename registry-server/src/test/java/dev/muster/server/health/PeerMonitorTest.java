@@ -16,10 +16,11 @@ import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.ScriptedReplica;
-import dev.muster.server.rpc.NodeInfo;
-import dev.muster.server.rpc.PeerDirectory;
 import dev.muster.server.rpc.RpcConfig;
 import dev.muster.server.rpc.RpcServer;
+import dev.muster.server.rpc.service.LocalNode;
+import dev.muster.server.rpc.service.NodeInfo;
+import dev.muster.server.rpc.service.PeerDirectory;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.v1.UnreachablePort;
 import java.io.IOException;
@@ -39,19 +40,19 @@ final class PeerMonitorTest {
     private final ScriptedReplica leader = new ScriptedReplica(Replicas.inline());
     private final PeerCalls calls = new PeerCalls(NodeTls.OFF);
     private final List<String> reports = new ArrayList<>();
+    private final RaftPortPinger raftPorts = new RaftPortPinger(new PeerConnector(PeerSecurity.PLAINTEXT));
     private final PeerMonitor monitor =
-            new PeerMonitor(leader, calls, new RaftPortPinger(new PeerConnector(PeerSecurity.PLAINTEXT)), reports::add);
+            new PeerMonitor(leader, calls, peer -> raftPorts.ping(peer.raftAddress()), reports::add);
     private final RpcServer clientPort = RpcServer.open(
             RpcConfig.at(loopback(0)),
-            new NodeInfo("n2", "disk-2", "group-1", "1.0-test"),
-            new NodeHealth(),
+            new LocalNode(new NodeInfo("n2", "disk-2", "group-1", "1.0-test"), new NodeHealth(), (PeerDirectory)
+                    Proxy.newProxyInstance(
+                            PeerDirectory.class.getClassLoader(),
+                            new Class<?>[] {PeerDirectory.class},
+                            (proxy, method, arguments) -> {
+                                throw new UnsupportedOperationException(method.getName());
+                            })),
             new NodeMetrics("1.0-test"),
-            (PeerDirectory) Proxy.newProxyInstance(
-                    PeerDirectory.class.getClassLoader(),
-                    new Class<?>[] {PeerDirectory.class},
-                    (proxy, method, arguments) -> {
-                        throw new UnsupportedOperationException(method.getName());
-                    }),
             (task, cause) -> {});
     private final RegistryServices services =
             RegistryServices.start(other, clientPort, calls, EventHistory.Options.inMemory(), (task, cause) -> {});
@@ -68,7 +69,7 @@ final class PeerMonitorTest {
 
     @AfterEach
     void close() throws IOException {
-        monitor.close();
+        raftPorts.close();
         services.close();
         calls.close();
         clientPort.close();

@@ -20,7 +20,7 @@ final class SelfProbeTest {
                     new HealthCheck("the port does not answer", () -> port)),
             new SelfProbe.Node() {
                 @Override
-                public void setGrey(Optional<String> reason) {
+                public void setDegraded(Optional<String> reason) {
                     done.add(reason.map(text -> "grey: " + text).orElse("not grey"));
                 }
 

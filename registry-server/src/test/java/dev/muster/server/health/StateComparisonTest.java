@@ -83,7 +83,7 @@ final class StateComparisonTest {
         comparison.start();
         assertThat(done)
                 .containsExactly("leave: state differs: at index 512 of the log it is 000000000000000b on n1 and"
-                        + " 000000000000000a on the majority, n2, n3; the node ends, and started again it joins with an"
+                        + " 000000000000000a on the majority, n2, n3; the node stops, and after a restart it joins with an"
                         + " empty data folder");
     }
 

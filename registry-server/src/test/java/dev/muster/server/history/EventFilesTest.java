@@ -108,7 +108,7 @@ final class EventFilesTest {
         EventFiles files = open(Retention.DEFAULT);
 
         assertThat(files.last()).isEqualTo(99);
-        assertThat(reports).singleElement().asString().contains(file.toString(), "event 100 is cut off");
+        assertThat(reports).singleElement().asString().contains(file.toString(), "event 100 is truncated");
         files.append(TestEvents.records(100, 100));
         assertThat(Files.readAllBytes(file)).isEqualTo(bytes);
     }

@@ -166,8 +166,9 @@ final class EventHistoryTest extends EventHistoryFixture {
 
         assertThatThrownBy(() -> listAll(other, request(100).setFromSequence(7)))
                 .rootCause()
-                .hasMessage("REASON_NOT_RETAINED: event 7 is not kept any more (this node keeps 383 to 402, node node-1"
-                        + " keeps 300 to 402); begin with one that is");
+                .hasMessage(
+                        "REASON_NOT_RETAINED: event 7 is not retained any more (this node keeps 383 to 402, node node-1"
+                                + " keeps 300 to 402); start with an event that is retained");
         assertThat(sequences(listAll(other, request(100))))
                 .isEqualTo(LongStream.rangeClosed(383, 402).boxed().toList());
     }
@@ -183,7 +184,7 @@ final class EventHistoryTest extends EventHistoryFixture {
 
         assertThatThrownBy(() -> listAll(other, request(100).setFromSequence(7)))
                 .rootCause()
-                .hasMessageContaining("REASON_UNAVAILABLE: event 7 is with none of the nodes that answered");
+                .hasMessageContaining("REASON_UNAVAILABLE: event 7 is not on any of the nodes that answered");
     }
 
     @Test

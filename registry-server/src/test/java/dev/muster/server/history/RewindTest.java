@@ -88,7 +88,7 @@ final class RewindTest {
                 .rootCause()
                 .hasMessageMatching(
                         "REASON_NOT_RETAINED: at: revision 3 \\(expected: revision \\d+ or a later one, or a"
-                                + " time from \\S+ on\\); the events before are not kept any more");
+                                + " time from \\S+ on\\); earlier events are not retained any more");
         long first = replica.state().revision() - 100;
         assertThat(list(at(history, Moment.newBuilder().setRevision(first)))).isEqualTo(recorded.get((int) first));
     }
@@ -124,7 +124,7 @@ final class RewindTest {
                 .rootCause()
                 .hasMessageContaining("REASON_NOT_RETAINED: at: revision " + (begun - 1))
                 .hasMessageContaining("expected: revision " + begun)
-                .hasMessageContaining("of which this is a restore");
+                .hasMessageContaining("from whose backup this one was restored");
     }
 
     private EventHistory start(

@@ -12,7 +12,9 @@ import dev.muster.server.metrics.MetricsPage.Page;
 import dev.muster.server.metrics.Probes;
 import dev.muster.server.rpc.TestNode;
 import dev.muster.server.tls.NodeTls;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -71,7 +74,8 @@ final class HttpApiTest {
                         "1.0",
                         address -> CompletableFuture.failedFuture(new IOException("no route to " + address)),
                         accept -> new Page("text/plain", "up 1\n".getBytes(StandardCharsets.UTF_8)),
-                        probes));
+                        probes,
+                        Router.NOT_FOUND));
     }
 
     @AfterAll
@@ -98,6 +102,34 @@ final class HttpApiTest {
                 .isEmpty();
         assertError(send("POST", renewal, ""), 404, "LEASE_UNKNOWN");
         assertError(send("GET", "/v1/services/orders/a", ""), 404, "NOT_FOUND");
+    }
+
+    @Test
+    void removedInstanceIsExplainedWithItsLastData() {
+        send("PUT", "/v1/services/explained/a", ENDPOINT + "}");
+        send("PUT", "/v1/services/explained/b", ENDPOINT + "}");
+        send("DELETE", "/v1/services/explained/a", "");
+
+        JsonArray instances = object(send("GET", "/v1/explain/explained", "")).getAsJsonArray("instances");
+        assertThat(instances).hasSize(2);
+        JsonObject removed = instances.get(0).getAsJsonObject();
+        assertThat(removed.get("reason").getAsString()).isEqualTo("deregistered");
+        assertThat(removed.get("inLookup").getAsBoolean()).isFalse();
+        assertThat(removed.get("registered").getAsBoolean()).isFalse();
+        assertThat(removed.getAsJsonObject("event").get("type").getAsString()).isEqualTo("instance-deregistered");
+        assertThat(removed.getAsJsonArray("endpoints")).hasSize(1);
+        assertThat(instances.get(1).getAsJsonObject().get("reason").getAsString())
+                .isEqualTo("serving");
+        assertThat(object(send("GET", "/v1/explain/explained?id=b", "")).getAsJsonArray("instances"))
+                .hasSize(1);
+        assertError(send("GET", "/v1/explain/a%20b", ""), 400, "INVALID");
+    }
+
+    @Test
+    void onlyAnAbsentInstanceIsRegisteredWithThisCondition() {
+        String body = ENDPOINT + ",\"absent\":true}";
+        assertThat(send("PUT", "/v1/services/locked/holder", body).statusCode()).isEqualTo(200);
+        assertError(send("PUT", "/v1/services/locked/holder", body), 409, "CONFLICT");
     }
 
     @Test
@@ -198,6 +230,7 @@ final class HttpApiTest {
                 "GET | /v1/services?pageSiez=3 | | 400 | INVALID | pageSiez",
                 "GET | /v1/services/a?wait=soon&index=1 | | 400 | INVALID | 30s",
                 "GET | /v1/services/a?index=x | | 400 | INVALID | index",
+                "GET | /v1/services/a?foo=1 | | 400 | INVALID | index, wait",
                 "GET | /v1/services/..%2f..%2fetc | | 400 | INVALID | service",
                 "GET | /v1/nothing | | 404 | NOT_FOUND | path",
                 "PUT | /v1/services | | 405 | METHOD_NOT_ALLOWED | GET",
@@ -285,6 +318,9 @@ final class HttpApiTest {
             value = {
                 "200 | GET /v1/services | Host: 10.0.0.1",
                 "200 | GET /v1/services/ | Host: 10.0.0.1",
+                "200 | GET /v1/services?contains=b%C3%BCro | Host: 10.0.0.1",
+                "400 | GET /v1/services?contains=b%FCro | Host: 10.0.0.1",
+                "400 | GET /v1/services/b%C3/a | Host: 10.0.0.1",
                 "200 | GET http://10.0.0.1/v1/services | Host: evil.example",
                 "403 | GET http://evil.example/v1/services | Host: 10.0.0.1",
                 "400 | GET /v1/services | X: no host",
@@ -360,6 +396,41 @@ final class HttpApiTest {
     }
 
     @Test
+    void aHostIsFoundAlsoAfterItsInstancesHaveEnded() {
+        send("PUT", "/v1/services/placed/a", ENDPOINT.replace("10.0.0.1", "10.7.7.7") + "}");
+        assertThat(object(send("GET", "/v1/instances?host=10.7.7.7", "")).getAsJsonArray("instances"))
+                .hasSize(1);
+        send("DELETE", "/v1/services/placed/a", "");
+        assertThat(object(send("GET", "/v1/instances?host=10.7.7.7", "")).getAsJsonArray("instances"))
+                .isEmpty();
+        assertThat(object(send("GET", "/v1/events?host=10.7.7.7", "")).getAsJsonArray("events"))
+                .singleElement()
+                .satisfies(
+                        event -> assertThat(event.getAsJsonObject().get("type").getAsString())
+                                .isEqualTo("instance-deregistered"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"deflate, gzip;q=0.5 | gzip", "identity, gzip;q=0 | ''", "br | ''"})
+    void longResponsesAreCompressedForClientsThatAllowIt(String accepted, String encoding) throws IOException {
+        HttpResponse<byte[]> response = CLIENT.sendAsync(
+                        request("GET", "/v1/openapi.json", "")
+                                .header("Accept-Encoding", accepted)
+                                .build(),
+                        BodyHandlers.ofByteArray())
+                .orTimeout(10, TimeUnit.SECONDS)
+                .join();
+        assertThat(response.headers().firstValue("content-encoding").orElse("")).isEqualTo(encoding);
+        InputStream body = new ByteArrayInputStream(response.body());
+        try (InputStream decoded = encoding.isEmpty() ? body : new GZIPInputStream(body)) {
+            assertThat(new String(decoded.readAllBytes(), StandardCharsets.UTF_8))
+                    .isEqualTo(send("GET", "/v1/openapi.json", "").body());
+        }
+    }
+
+    @Test
     void monitoringSystemsSeeMetricsAndProbes() {
         assertThat(send("GET", "/metrics", "").body()).isEqualTo("up 1\n");
         assertThat(send("GET", "/livez", "").body()).isEqualTo("ok\n");
@@ -423,6 +494,7 @@ final class HttpApiTest {
         "/v1/services, /v1/services",
         "/v1/services/{service}, /v1/services/described",
         "/v1/services/{service}/{id}, /v1/services/described/a",
+        "/v1/instances, /v1/instances",
         "/v1/keyspaces, /v1/keyspaces",
         "/v1/keyspaces/{keyspace}, /v1/keyspaces/described",
         "/v1/events, /v1/events",

@@ -80,7 +80,8 @@ final class HttpsTest {
                         accept -> {
                             throw new UnsupportedOperationException();
                         },
-                        new NoProbes()));
+                        new NoProbes(),
+                        Router.NOT_FOUND));
     }
 
     private TlsFiles files(Optional<String> owner) {

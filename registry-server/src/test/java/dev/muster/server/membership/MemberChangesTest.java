@@ -37,7 +37,7 @@ final class MemberChangesTest {
         changes.add("n4", "").join();
         nanos += Admissions.VALIDITY.toNanos() + 1;
 
-        assertRefused(() -> changes.join(peer("n4")).join(), "n4 is no member of this cluster");
+        assertRefused(() -> changes.join(peer("n4")).join(), "n4 is not a member of this cluster");
     }
 
     @Test
@@ -56,7 +56,7 @@ final class MemberChangesTest {
     void otherDiskOfAMemberNeedsNoAdmission() {
         members("node-1", "n2", "n3");
         Peer replaced = new Peer("n2", "other-disk", "h:2", "h:1");
-        assertRefused(() -> changes.join(replaced).join(), "n2 runs already, at n2:1");
+        assertRefused(() -> changes.join(replaced).join(), "n2 is already running at n2:1");
         leader.silentMembers("n2");
 
         changes.join(replaced).join();
@@ -71,13 +71,13 @@ final class MemberChangesTest {
         changes.remove("n3").join();
         assertRefused(
                 () -> changes.remove("n2").join(),
-                "cannot remove n2: the members would be n4, node-1, of which 2 have to run, and only 1 would: node-1;"
+                "cannot remove n2: the members would be n4, node-1, of which 2 have to run, but only 1 would: node-1;"
                         + " start n4 first");
         members("node-1", "n2", "n3", "n4", "n5");
         leader.silentMembers("n4", "n5");
         assertThat(changes.add("n6", "").join()).isEqualTo(Step.AWAITED);
         leader.silentMembers("n3", "n4", "n5");
-        assertRefused(() -> changes.add("n6", "").join(), "of which 4 have to run, and only 3 would");
+        assertRefused(() -> changes.add("n6", "").join(), "of which 4 have to run, but only 3 would");
         assertThat(leader.members()).hasSize(5);
     }
 

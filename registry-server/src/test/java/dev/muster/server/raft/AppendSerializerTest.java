@@ -17,7 +17,7 @@ final class AppendSerializerTest {
         CompletableFuture<String> first = writes.run(() -> disk);
         assertThatThrownBy(() -> writes.run(() -> CompletableFuture.completedFuture("second")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("still writes");
+                .hasMessageContaining("still writing");
         disk.complete("first");
         assertThat(first).isCompletedWithValue("first");
         assertThat(writes.run(() -> CompletableFuture.completedFuture("second")))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.core.RegistryState;
+import dev.muster.server.raft.preflight.VoteRecord;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.storage.DataFolder;

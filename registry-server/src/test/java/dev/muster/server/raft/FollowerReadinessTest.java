@@ -16,7 +16,7 @@ final class FollowerReadinessTest {
 
     @Test
     void followerThatNeverHeardALeaderHasNotCaughtUp() {
-        assertThat(readiness.notReadyReason()).contains("it has not heard the leader yet");
+        assertThat(readiness.notReadyReason()).contains("it has not heard from the leader yet");
     }
 
     @Test
@@ -42,7 +42,7 @@ final class FollowerReadinessTest {
         millis += 2_000;
         assertThat(readiness.notReadyReason()).isEmpty();
         millis += 5_000;
-        assertThat(readiness.notReadyReason()).contains("it has not heard the leader for 7 s");
+        assertThat(readiness.notReadyReason()).contains("it has not heard from the leader for 7 s");
         readiness.onAppendRequest(1, 526);
         assertThat(readiness.notReadyReason()).isEmpty();
     }

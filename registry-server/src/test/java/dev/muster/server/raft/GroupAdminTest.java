@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.internal.v1.Genesis;
 import dev.muster.server.replica.Peer;
+import dev.muster.server.replica.ReplicaListeners;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,11 +146,13 @@ final class GroupAdminTest {
                         arguments -> RaftGroup.valueOf(GROUP)),
                 RaftServer.Division.class);
         PeerAddresses addresses = new PeerAddresses(List.of());
+        ReplicaListeners listeners = new ReplicaListeners();
         LeadershipTracker leadership = new LeadershipTracker(
                 new RaftGroupConfig("cluster", peer("n1"), "", PEERS, List.of(), Genesis.getDefaultInstance()),
                 ID,
                 addresses,
                 new BackgroundTasks((cause, message, why) -> {}),
+                listeners,
                 () -> division,
                 () -> {
                     throw new IllegalStateException("there is no leader");
@@ -159,6 +162,7 @@ final class GroupAdminTest {
                 division,
                 "n1",
                 leadership,
+                listeners,
                 addresses,
                 new ElectionTimeouts(Duration.ofMillis(500), Duration.ofSeconds(1), System::nanoTime));
     }

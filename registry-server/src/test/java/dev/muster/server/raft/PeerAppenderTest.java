@@ -28,6 +28,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ final class PeerAppenderTest {
         }
     }
 
+    @Tag("long")
     @Test
     void entriesThatWereLostInASilenceAreSentAnewWhenItEnds() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
@@ -102,6 +104,7 @@ final class PeerAppenderTest {
     }
 
     /** Otherwise the missing entries would be read for each attempt, and the cost would grow with the write load. */
+    @Tag("long")
     @Test
     void newEntriesDoNotHastenTheNextTryAtAFollowerThatTakesNone() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
@@ -138,6 +141,7 @@ final class PeerAppenderTest {
     }
 
     /** Otherwise no other node could join: Ratis checks joining nodes only while nothing is written. */
+    @Tag("long")
     @Test
     void newcomerThatFallsSilentIsGivenUpThoughWritesGoOn() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.muster.server.raft.preflight.VoteRecord;
+import dev.muster.server.raft.preflight.VoteStore;
 import dev.muster.server.raft.transport.Frame;
 import dev.muster.server.raft.transport.Kind;
 import dev.muster.server.storage.DataFolder;
@@ -151,7 +153,7 @@ final class PeerRequestsTest {
                         .setServerRequest(TO_SELF)
                         .build());
 
-        assertThatThrownBy(() -> requests.handle(snapshot)).hasMessageContaining("still writes");
+        assertThatThrownBy(() -> requests.handle(snapshot)).hasMessageContaining("still writing");
         assertThat(installed).isEmpty();
 
         disk.complete(reply(AppendResult.INCONSISTENCY, -1));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.server.raft.preflight.VoteStore;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.raft.transport.PeerServer;
@@ -79,11 +80,11 @@ final class PeerRpcTest {
 
     @Test
     void electionBeginsWithTheFirstRequestForAVoteAndNotWithAQuestionForTheLog() {
-        assertThatThrownBy(() -> rpc.requestVote(LOG_COMPARISON)).hasMessageContaining("no member");
+        assertThatThrownBy(() -> rpc.requestVote(LOG_COMPARISON)).hasMessageContaining("not a member");
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(50));
         assertThat(timings.electionMillis()).isZero();
 
-        assertThatThrownBy(() -> rpc.requestVote(VOTE)).hasMessageContaining("no member");
+        assertThatThrownBy(() -> rpc.requestVote(VOTE)).hasMessageContaining("not a member");
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(50));
         assertThat(timings.electionMillis()).isEqualTo(50);
     }

@@ -2,6 +2,7 @@
 package dev.muster.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.core.CommandResult;
@@ -15,6 +16,7 @@ import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.StateHashAt;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +53,7 @@ final class RaftReplicaTest {
         }
     }
 
+    @Tag("long")
     @Test
     void followersHearOfALoneWriteLongBeforeTheNextHeartbeat() throws Exception {
         RaftOptions patient = RaftGroupFixture.options(Duration.ofSeconds(5), Duration.ofSeconds(6));
@@ -205,6 +209,7 @@ final class RaftReplicaTest {
         }
     }
 
+    @Tag("long")
     @Test
     void nodeThatWasAwayForLongerThanTheLogGetsASnapshot() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options(1_000_000, 0))) {
@@ -227,6 +232,23 @@ final class RaftReplicaTest {
         }
     }
 
+    @Test
+    void snapshotThatCannotBeWrittenNamesTheCause() throws Exception {
+        try (RaftGroupFixture group = new RaftGroupFixture(root, 1, RaftGroupFixture.options())) {
+            RaftReplica replica = group.replica(group.awaitLeader());
+            Path drafts = root.resolve("disk1/tmp");
+            Files.delete(drafts);
+            Files.createFile(drafts);
+
+            assertThatThrownBy(() -> get(replica.takeSnapshot()))
+                    .rootCause()
+                    .isInstanceOf(ReplicaException.class)
+                    .hasMessageContaining("REASON_LIMIT: the snapshot could not be written: ")
+                    .hasMessageContaining("disk1/tmp");
+        }
+    }
+
+    @Tag("long")
     @Test
     void stateHashesOfAllNodesAreEqualAlsoAfterASnapshotInstallation() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options(1_000_000, 0))) {
@@ -285,6 +307,7 @@ final class RaftReplicaTest {
         }
     }
 
+    @Tag("long")
     @Test
     void allNodesGetOtherAddressesByTheirConfiguration() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {

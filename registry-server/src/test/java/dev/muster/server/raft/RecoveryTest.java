@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.CodedInputStream;
 import dev.muster.core.RegistryState;
+import dev.muster.server.raft.preflight.StoragePreflight;
+import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.Identity;
@@ -163,7 +165,7 @@ final class RecoveryTest {
         Files.delete(segment(name -> name.startsWith("log_0-")));
         assertThatThrownBy(() -> read(1))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("holds nothing that can be read");
+                .hasMessageContaining("contains no readable data");
     }
 
     @Test

@@ -78,7 +78,7 @@ final class RestoreBootstrapTest {
 
         assertThatThrownBy(() -> RestoreBootstrap.installBackup(folder))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("has a log and a backup to begin with");
+                .hasMessageContaining("contains both a log and a backup for a new cluster");
 
         assertThat(new SnapshotStore(folder).load()).isNull();
     }

@@ -4,6 +4,10 @@ package dev.muster.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.muster.server.raft.preflight.MembersCopy;
+import dev.muster.server.raft.preflight.StoragePreflight;
+import dev.muster.server.raft.preflight.VoteRecord;
+import dev.muster.server.raft.preflight.VoteStore;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.StorageException;
 import dev.muster.server.storage.StorageException.Kind;
@@ -60,7 +64,7 @@ final class StoragePreflightTest {
         assertThat(StoragePreflight.check(folder, 13, 9))
                 .singleElement()
                 .asString()
-                .contains("cut the half-written entry 14");
+                .contains("removed the incomplete entry 14");
         assertThat(Files.size(file)).isEqualTo(8 + entries(4).length);
         assertThat(StoragePreflight.check(folder, 13, 9)).isEmpty();
     }
@@ -85,14 +89,14 @@ final class StoragePreflightTest {
     @Test
     void vanishedLogIsRefused() throws IOException {
         write("log_inprogress_10", new byte[0]);
-        assertUnusable(12, 3, "had made everything up to 12 durable");
+        assertUnusable(12, 3, "had made all entries up to 12 durable");
     }
 
     @Test
     void logThatBeginsTooLateForItsSnapshotIsRefused() throws IOException {
         write("log_inprogress_10", segment(entries(5), 100));
-        assertUnusable(14, 8, "the entries 9 to 9 behind it are not in the log");
-        assertUnusable(14, -1, "the entries 0 to 9 behind it are not in the log");
+        assertUnusable(14, 8, "the entries 9 to 9 after it are missing in the log");
+        assertUnusable(14, -1, "the entries 0 to 9 after it are missing in the log");
     }
 
     @Test
@@ -126,7 +130,7 @@ final class StoragePreflightTest {
     void fileThatIsMissingInTheMiddleIsRefusedUnlessASnapshotCoversIt() throws IOException {
         write("log_0-4", segment(entries(5), 0));
         write("log_inprogress_10", segment(entries(5), 100));
-        assertUnusable(14, 3, "the entries 5 to 9 behind it are not in the log");
+        assertUnusable(14, 3, "the entries 5 to 9 after it are missing in the log");
         assertThat(StoragePreflight.check(folder, 14, 9)).isEmpty();
     }
 
@@ -138,7 +142,7 @@ final class StoragePreflightTest {
     @Test
     void emptiedVoteFileIsRefused() throws IOException {
         Files.write(current.resolve("raft-meta"), new byte[0]);
-        assertThat(assertRefused(-1, -1, "remembers this node's votes is empty or gone")
+        assertThat(assertRefused(-1, -1, "with the votes of this node is empty or missing")
                         .kind())
                 .isEqualTo(Kind.VOTES_LOST);
     }
@@ -146,7 +150,7 @@ final class StoragePreflightTest {
     @Test
     void emptiedVoteFileBesideADamagedLogIsRefusedForTheLog() throws IOException {
         Files.write(current.resolve("raft-meta"), new byte[0]);
-        assertUnusable(7, -1, "had made everything up to 7 durable");
+        assertUnusable(7, -1, "had made all entries up to 7 durable");
     }
 
     @Test
@@ -158,7 +162,7 @@ final class StoragePreflightTest {
                 "#\u00e9\nterm=1\nvotedFor=",
                 "\\u12")) {
             Files.writeString(current.resolve("raft-meta"), changed, StandardCharsets.ISO_8859_1);
-            assertUnusable(-1, -1, "remembers this node's votes is damaged");
+            assertUnusable(-1, -1, "with the votes of this node is damaged");
         }
         Files.writeString(current.resolve("raft-meta"), "#\nvotedFor=n1-00000000000000a1\nterm=12");
         assertThat(StoragePreflight.check(folder, -1, -1)).isEmpty();
@@ -169,7 +173,7 @@ final class StoragePreflightTest {
         Path file = current.resolve("raft-meta");
         new VoteStore(file, folder.voteCopyFile()).persist();
         Files.delete(file);
-        assertThat(assertRefused(-1, -1, "remembers this node's votes is empty or gone")
+        assertThat(assertRefused(-1, -1, "with the votes of this node is empty or missing")
                         .kind())
                 .isEqualTo(Kind.VOTES_LOST);
         Files.delete(folder.voteCopyFile());
@@ -229,7 +233,7 @@ final class StoragePreflightTest {
         assertThat(StoragePreflight.check(folder, -1, -1)).isEmpty();
         for (int size = 0; size < members.length; size++) {
             Files.write(file, Arrays.copyOf(members, size));
-            assertUnusable(-1, -1, "remembers the members is damaged");
+            assertUnusable(-1, -1, "with the members is damaged");
         }
         Files.write(file, members);
         new MembersCopy(folder.membersCopyFile()).update(file);

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.muster.core.access.RequestDefinitions;
 import dev.muster.server.replica.Replicas;
+import dev.muster.server.rpc.access.Authenticator;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.AccessGrpc;
 import dev.muster.v1.ChangeAccessRequest;

@@ -4,6 +4,7 @@ package dev.muster.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.server.replica.Replicas;
+import dev.muster.server.rpc.access.Authenticator;
 import dev.muster.v1.AccessGrpc;
 import dev.muster.v1.AccessRole;
 import dev.muster.v1.AccessRule;

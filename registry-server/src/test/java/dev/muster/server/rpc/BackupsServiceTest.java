@@ -10,6 +10,7 @@ import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.SingleReplica;
+import dev.muster.server.rpc.service.BackupsService;
 import dev.muster.v1.BackupsGrpc;
 import dev.muster.v1.Consistency;
 import dev.muster.v1.ReadOptions;
@@ -92,7 +93,7 @@ final class BackupsServiceTest {
         assertThatThrownBy(() -> save(Consistency.CONSISTENCY_LOCAL).next()).satisfies(failure -> {
             assertThat(Refusals.error(failure).getReason()).isEqualTo(Reason.REASON_LIMIT);
             assertThat(Refusals.error(failure).getMessage())
-                    .contains("makes " + BackupsService.MAX_BACKUPS + " backups already");
+                    .contains("already creates " + BackupsService.MAX_BACKUPS + " backups");
         });
 
         stalled.forEach(Stalled::leave);

@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.config.TlsMode;
+import dev.muster.server.health.NodeHealth;
+import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.replica.Replicas;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.access.LocalCaller;
+import dev.muster.server.rpc.service.LocalNode;
+import dev.muster.server.rpc.service.NodeInfo;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.tls.TlsFiles;
 import dev.muster.tls.authority.Subject;
@@ -14,15 +20,18 @@ import dev.muster.v1.AccessGrpc;
 import dev.muster.v1.ChangeAccessRequest;
 import dev.muster.v1.Credential;
 import dev.muster.v1.Error;
+import dev.muster.v1.LookupRequest;
 import dev.muster.v1.Principal;
 import dev.muster.v1.PrincipalCredential;
 import dev.muster.v1.Reason;
 import dev.muster.v1.RegistryGrpc;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,8 +66,7 @@ final class CertificateAccessTest {
                                 Subject.client("orders")),
                         Instant.now(),
                         Duration.ofDays(1));
-        node = TestNode.leader(TestNode.config()
-                .withTls(NodeTls.of(new ServerConfig.Tls(TlsMode.REQUIRE, Optional.of(files("node-1"))))));
+        node = TestNode.leader(TestNode.config().withTls(tls()));
         change(ChangeAccessRequest.newBuilder()
                 .setSetPrincipal(Principal.newBuilder().setName("admin").addRoles("operator")));
         change(ChangeAccessRequest.newBuilder()
@@ -126,6 +134,24 @@ final class CertificateAccessTest {
                                 .register(Replicas.register("orders", "a", 0)))
                         .getReason())
                 .isEqualTo(Reason.REASON_PERMISSION_DENIED);
+    }
+
+    @Test
+    void aNodeWithoutAccessRulesAsksForPatienceAndNotForACertificate() {
+        NodeInfo info = new NodeInfo("node-2", "disk-2", "group-1", "1.0-test");
+        LocalNode self = new LocalNode(info, new NodeHealth(), new TestNode.Peers("node-2"));
+        try (RpcServer starting = RpcServer.open(
+                TestNode.config().withTls(tls()), self, new NodeMetrics("1.0-test"), (task, cause) -> {})) {
+            var browser = new LocalCaller("127.0.0.1", "", null, null);
+            var lookup = starting.localCalls().call(RegistryGrpc.getLookupMethod(), CallOptions.DEFAULT, browser);
+            assertThat(Refusals.error(() -> ClientCalls.blockingUnaryCall(lookup, LookupRequest.getDefaultInstance()))
+                            .getReason())
+                    .isEqualTo(Reason.REASON_UNAVAILABLE);
+        }
+    }
+
+    private NodeTls tls() {
+        return NodeTls.of(new ServerConfig.Tls(TlsMode.REQUIRE, Optional.of(files("node-1"))));
     }
 
     private static Error denied(Channel channel) {

@@ -91,7 +91,9 @@ final class EventsServiceTest {
     @Test
     void malformedRequestsAreRefusedInWords() {
         assertRefused(ListEventsRequest.newBuilder().setPageSize(1_001), "page_size: 1001 (expected: 0 to 1000)");
-        assertRefused(ListEventsRequest.newBuilder().setPageToken("?"), "page_token: \"?\" (expected: that of");
+        assertRefused(
+                ListEventsRequest.newBuilder().setPageToken("?"),
+                "page_token: \"?\" (expected: the unchanged token of");
         assertRefused(
                 ListEventsRequest.newBuilder()
                         .setFilter(EventFilter.newBuilder().setService("a/b")),

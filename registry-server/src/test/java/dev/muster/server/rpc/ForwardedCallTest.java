@@ -38,15 +38,7 @@ final class ForwardedCallTest {
     @Test
     void aWriteThatTheLeaderTookAndDidNotAnswerInTimeHasAnUnknownOutcome() throws IOException {
         CompletableFuture<RegisterRequest> taken = new CompletableFuture<>();
-        Server silent = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new RegistryGrpc.RegistryImplBase() {
-                    @Override
-                    public void register(RegisterRequest request, StreamObserver<RegisterResponse> never) {
-                        taken.complete(request);
-                    }
-                })
-                .build()
-                .start();
+        Server silent = silentServer(taken);
         try {
             passOn("127.0.0.1:" + silent.getPort());
 
@@ -84,6 +76,45 @@ final class ForwardedCallTest {
             assertThat(Refusals.error(caller.closed.join()).getMessage()).contains("leadership moved");
             assertThat(caller.told()).isEqualTo(Reason.REASON_UNAVAILABLE);
         }
+    }
+
+    @Test
+    void aWriteThatALostLeaderHasTakenHasAnUnknownOutcome() throws IOException {
+        CompletableFuture<RegisterRequest> taken = new CompletableFuture<>();
+        Server silent = silentServer(taken);
+        try {
+            forward("127.0.0.1:" + silent.getPort(), call -> {}, call -> {
+                taken.orTimeout(10, TimeUnit.SECONDS).join();
+                call.onLeaderLost();
+            });
+
+            assertThat(caller.told()).isEqualTo(Reason.REASON_UNKNOWN_OUTCOME);
+            assertThat(Refusals.error(caller.closed.join()).getMessage())
+                    .contains("this node has lost contact with it");
+        } finally {
+            silent.shutdownNow();
+        }
+    }
+
+    @Test
+    void aWriteThatDidNotGetToALostLeaderWasNotExecuted() throws IOException {
+        try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            forward("127.0.0.1:" + mute.getLocalPort(), call -> {}, ForwardedCall::onLeaderLost);
+
+            assertThat(caller.told()).isEqualTo(Reason.REASON_UNAVAILABLE);
+        }
+    }
+
+    private static Server silentServer(CompletableFuture<RegisterRequest> taken) throws IOException {
+        return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new RegistryGrpc.RegistryImplBase() {
+                    @Override
+                    public void register(RegisterRequest request, StreamObserver<RegisterResponse> never) {
+                        taken.complete(request);
+                    }
+                })
+                .build()
+                .start();
     }
 
     private void passOn(String address) {

@@ -8,6 +8,8 @@ import dev.muster.server.peer.ChannelPool;
 import dev.muster.server.replica.FollowerReplica;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replicas;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
 import dev.muster.v1.ConfirmRequest;
@@ -23,8 +25,10 @@ import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.Request;
 import dev.muster.v1.ServerFrame;
 import dev.muster.v1.SessionsGrpc;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,6 +157,24 @@ final class ForwardingTest {
     }
 
     @Test
+    void aStreamToALeaderThatThisNodeDoesNotHearAnyMoreEnds() {
+        TestStream<ClientFrame, ServerFrame> stream = session();
+        stream.take();
+
+        following.know(Leadership.unknown(1));
+
+        assertThat(stream.ended)
+                .failsWithin(Duration.ofSeconds(5))
+                .withThrowableThat()
+                .satisfies(failure -> assertThat(Refusals.error(failure.getCause()))
+                        .returns(Reason.REASON_UNAVAILABLE, Error::getReason)
+                        .returns(
+                                "the leader at " + leader.address()
+                                        + " cannot be reached (this node has lost contact with it); try again",
+                                Error::getMessage));
+    }
+
+    @Test
     void moreStreamsThanAConnectionCarriesArePassedOn() {
         List<TestStream<ClientFrame, ServerFrame>> streams = new ArrayList<>();
         List<ManagedChannel> channels = new ArrayList<>();
@@ -249,6 +271,23 @@ final class ForwardingTest {
                                 .isEqualTo(Reason.REASON_INTERNAL));
         await("it is reported").until(() -> !follower.failures.isEmpty());
         follower.failures.clear();
+    }
+
+    @Test
+    void aCallOverHttpThatWaitedForALeaderIsExecuted() {
+        leader.single().loseLeadership("", "").join();
+        var write = ClientCalls.futureUnaryCall(
+                leader.server
+                        .localCalls()
+                        .call(
+                                RegistryGrpc.getRegisterMethod(),
+                                CallOptions.DEFAULT,
+                                new LocalCaller("127.0.0.1", "", null, null)),
+                Replicas.register("orders", "a", 0));
+        assertThat(write).isNotDone();
+        leader.single().lead().join();
+
+        assertThat(write).succeedsWithin(Duration.ofSeconds(5));
     }
 
     @Test

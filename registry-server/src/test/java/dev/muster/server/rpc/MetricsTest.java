@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.LookupRequest;
+import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegistryGrpc;
+import dev.muster.v1.Status;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -65,6 +67,28 @@ final class MetricsTest {
                 .containsEntry("muster_tls_certificate_expiry_timestamp_seconds{use=\"node\"}", 0.0)
                 .containsEntry("muster_build_info{version=\"1.0-test\"}", 1.0));
         assertThat(series().keySet()).isEqualTo(before);
+    }
+
+    @Test
+    void regularBackupsAreCountedByTheirResult() {
+        registerBackup("good", Status.STATUS_UP, Map.of("interval", "PT24H"));
+        registerBackup("failing", Status.STATUS_DOWN, Map.of("interval", "PT24H"));
+        registerBackup("starting", Status.STATUS_STARTING, Map.of("interval", "PT24H"));
+        registerBackup("followed", Status.STATUS_DOWN, Map.of("revision", "7"));
+
+        assertThat(series())
+                .containsEntry("muster_backups{state=\"good\"}", 1.0)
+                .containsEntry("muster_backups{state=\"failing\"}", 1.0);
+    }
+
+    private void registerBackup(String id, Status status, Map<String, String> metadata) {
+        RegisterRequest.Builder request = Replicas.register("backup", id, 0).toBuilder();
+        request.getInstanceBuilder()
+                .setStatus(status)
+                .putAllMetadata(metadata)
+                .getKeyBuilder()
+                .setNamespace("muster");
+        node.registry().register(request.build());
     }
 
     @Test

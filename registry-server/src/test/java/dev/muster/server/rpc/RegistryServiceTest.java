@@ -9,14 +9,20 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import dev.muster.server.replica.Replicas;
+import dev.muster.server.rpc.service.EncodedMarshaller;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.Change;
 import dev.muster.v1.Consistency;
 import dev.muster.v1.DeregisterRequest;
+import dev.muster.v1.Endpoint;
 import dev.muster.v1.Error;
+import dev.muster.v1.Explanation;
+import dev.muster.v1.ExplanationReason;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
 import dev.muster.v1.KeepAliveRequest;
+import dev.muster.v1.ListInstancesRequest;
+import dev.muster.v1.ListInstancesResponse;
 import dev.muster.v1.ListServicesRequest;
 import dev.muster.v1.ListServicesResponse;
 import dev.muster.v1.LookupRequest;
@@ -26,6 +32,7 @@ import dev.muster.v1.ReadOptions;
 import dev.muster.v1.Reason;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegistryGrpc;
+import dev.muster.v1.ServiceSummary;
 import dev.muster.v1.Status;
 import dev.muster.v1.UpdateRequest;
 import io.grpc.CallOptions;
@@ -63,6 +70,28 @@ final class RegistryServiceTest {
         assertThat(found.getHeader().getAgeMillis()).isZero();
         assertThat(found.getHeader().getEpochId()).isEqualTo(Replicas.EPOCH);
         assertThat(found.getInstances(0).getIncarnation()).isEqualTo(incarnation);
+    }
+
+    @Test
+    void pastLookupIsExplainedByTheEventsBeforeIt() {
+        Replicas.registered(node.replica, "orders", "a", 0);
+        long revision = node.replica.state().revision();
+        Replicas.deregistered(node.replica, "orders", "a");
+        LookupRequest request = LookupRequest.newBuilder().setService("orders").build();
+
+        assertThat(reasons(request)).containsExactly(ExplanationReason.EXPLANATION_REASON_DEREGISTERED);
+        assertThat(reasons(request.toBuilder()
+                        .setAt(Moment.newBuilder().setRevision(revision))
+                        .build()))
+                .containsExactly(ExplanationReason.EXPLANATION_REASON_SERVING);
+        assertThat(reasons(request.toBuilder().setId("b").build()))
+                .containsExactly(ExplanationReason.EXPLANATION_REASON_NEVER_REGISTERED);
+    }
+
+    private List<ExplanationReason> reasons(LookupRequest request) {
+        return node.registry().explain(request).getInstancesList().stream()
+                .map(Explanation::getReason)
+                .toList();
     }
 
     @Test
@@ -172,6 +201,93 @@ final class RegistryServiceTest {
         } while (!token.isEmpty());
 
         assertThat(names).hasSize(25).doesNotHaveDuplicates().isSorted();
+    }
+
+    @Test
+    void servicesAreFoundByNameAndByTrouble() {
+        for (String service : List.of("orders", "orders-archive", "payments")) {
+            node.registry().register(Replicas.register(service, "a", 0));
+        }
+        node.registry()
+                .update(UpdateRequest.newBuilder()
+                        .setKey(key("payments", "a"))
+                        .setStatus(Status.STATUS_DRAINING)
+                        .build());
+
+        ListServicesRequest.Builder all = ListServicesRequest.newBuilder();
+        assertThat(names(all.clone().setContains("T/Orders"))).containsExactly("orders", "orders-archive");
+        assertThat(names(all.clone().setImpaired(true))).containsExactly("payments");
+        assertThat(names(all.clone().addNames("default/orders").addNames("default/none")))
+                .containsExactly("orders");
+        assertThat(node.registry().listServices(all.setPageSize(1).build()).getTotal())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void locksCanBeLeftOut() {
+        for (String key : List.of("locks/billing/holder", "locks/doors/door-1", "default/jobs/holder")) {
+            String[] names = key.split("/", -1);
+            RegisterRequest.Builder request = Replicas.register(names[1], names[2], 0).toBuilder();
+            request.getInstanceBuilder().getKeyBuilder().setNamespace(names[0]);
+            node.registry().register(request.build());
+        }
+
+        ListServicesRequest.Builder all = ListServicesRequest.newBuilder();
+        assertThat(names(all)).containsExactly("jobs", "billing", "doors");
+        assertThat(names(all.setWithoutLocks(true))).containsExactly("jobs", "doors");
+    }
+
+    private List<String> names(ListServicesRequest.Builder request) {
+        return node.registry().listServices(request.build()).getServicesList().stream()
+                .map(ServiceSummary::getService)
+                .toList();
+    }
+
+    @Test
+    void instancesOfAllServicesAreListedInPages() {
+        for (int i = 10; i < 17; i++) {
+            node.registry().register(Replicas.register("many", "i" + i, 0));
+            node.registry().register(Replicas.register("one-" + i, "a", 0));
+        }
+        node.registry()
+                .register(with(Replicas.instance("moved", "a").toBuilder()
+                        .clearEndpoints()
+                        .addEndpoints(Endpoint.newBuilder()
+                                .setName("http")
+                                .setProtocol("http")
+                                .setHost("Host-7.example")
+                                .setPort(80))));
+
+        List<String> found = new ArrayList<>();
+        ListInstancesRequest.Builder request = ListInstancesRequest.newBuilder().setPageSize(4);
+        do {
+            ListInstancesResponse page = node.registry().listInstances(request.build());
+            assertThat(page.getInstancesCount()).isBetween(1, 4);
+            page.getInstancesList()
+                    .forEach(instance -> found.add(instance.getKey().getService() + "/"
+                            + instance.getKey().getId()));
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+        assertThat(found).hasSize(15).doesNotHaveDuplicates().isSorted();
+
+        request.setHost("host-7.EXAMPLE");
+        assertThat(node.registry().listInstances(request.build()).getInstancesList())
+                .extracting(instance -> instance.getKey().getService())
+                .containsExactly("moved");
+    }
+
+    @Test
+    void pageTokenOfAnotherNamespaceIsRefused() {
+        for (int i = 0; i < 3; i++) {
+            node.registry().register(Replicas.register("orders-" + i, "a", 0));
+        }
+        ListServicesRequest.Builder request = ListServicesRequest.newBuilder().setPageSize(1);
+        request.setPageToken(node.registry().listServices(request.build()).getNextPageToken());
+
+        assertThat(Refusals.error(() -> node.registry()
+                                .listServices(request.setNamespace("test").build()))
+                        .getMessage())
+                .contains("with the same namespace");
     }
 
     @Test

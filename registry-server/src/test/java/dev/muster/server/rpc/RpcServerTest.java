@@ -10,6 +10,9 @@ import dev.muster.server.health.NodeHealth;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.ScriptedReplica;
+import dev.muster.server.rpc.service.HealthReporter;
+import dev.muster.server.rpc.service.LocalNode;
+import dev.muster.server.rpc.service.NodeInfo;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Error;
@@ -184,10 +187,11 @@ final class RpcServerTest {
     void aNodeWithoutAReplicaSaysWhoItIsAndSendsOthersAway() {
         try (RpcServer starting = RpcServer.open(
                 RpcConfig.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
-                new NodeInfo("new", "disk", "group-1", "1.0-test"),
-                new NodeHealth(),
+                new LocalNode(
+                        new NodeInfo("new", "disk", "group-1", "1.0-test"),
+                        new NodeHealth(),
+                        new TestNode.Peers("new")),
                 new NodeMetrics("1.0-test"),
-                new TestNode.Peers("new"),
                 (task, cause) -> {})) {
             ManagedChannel channel = NettyChannelBuilder.forTarget("127.0.0.1:" + starting.port())
                     .usePlaintext()

@@ -10,6 +10,8 @@ import dev.muster.core.Limits;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.replica.Replicas;
+import dev.muster.server.rpc.service.EncodedMarshaller;
+import dev.muster.server.rpc.session.SessionHandler;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
 import dev.muster.v1.CloseSessionRequest;
@@ -120,7 +122,7 @@ final class SessionServiceTest {
     @Test
     void moreThanWhatMayBeInFlightIsTakenPieceByPiece() {
         Client client = opened();
-        int count = 3 * SessionStream.MAX_IN_FLIGHT;
+        int count = 3 * SessionHandler.MAX_IN_FLIGHT;
         for (int i = 1; i <= count; i++) {
             client.send(Request.newBuilder()
                     .setCorrelation(i)

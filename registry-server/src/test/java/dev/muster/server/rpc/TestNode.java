@@ -14,6 +14,9 @@ import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.SingleReplica;
+import dev.muster.server.rpc.service.LocalNode;
+import dev.muster.server.rpc.service.NodeInfo;
+import dev.muster.server.rpc.service.PeerDirectory;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.LeasesGrpc;
@@ -46,8 +49,8 @@ public final class TestNode implements AutoCloseable {
     private TestNode(String name, Function<RpcServer, Replica> replica, ThreadPoolExecutor applying, RpcConfig config) {
         this.applying = applying;
         NodeInfo info = new NodeInfo(name, "disk-" + name, "group-1", "1.0-test");
-        this.server =
-                RpcServer.open(config, info, health, metrics, new Peers(name), (task, cause) -> failures.add(cause));
+        this.server = RpcServer.open(
+                config, new LocalNode(info, health, new Peers(name)), metrics, (task, cause) -> failures.add(cause));
         this.replica = replica.apply(server);
         this.services = RegistryServices.start(
                 this.replica, server, calls, EventHistory.Options.inMemory(), (task, cause) -> failures.add(cause));

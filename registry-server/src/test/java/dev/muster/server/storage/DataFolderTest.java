@@ -111,7 +111,7 @@ final class DataFolderTest {
         Files.writeString(foreign, "of somebody else");
 
         assertRefused(Kind.FOREIGN, "tmp contains files, but " + root + " is not the data folder of a node", "n1", "c");
-        assertRefused(Kind.FOREIGN, "give the node a folder of its own", "n1", "c");
+        assertRefused(Kind.FOREIGN, "give each node its own folder", "n1", "c");
         assertThat(foreign).hasContent("of somebody else");
     }
 
@@ -141,7 +141,7 @@ final class DataFolderTest {
         }
         try (DataFolder folder = DataFolder.open(root, "n4", "muster", new Random(44))) {
             assertThat(folder.identity().phase()).isEqualTo(Identity.Phase.FORMATTED);
-            assertThat(folder.quarantineReport()).contains("cluster muster has not let it in as node n3");
+            assertThat(folder.quarantineReport()).contains("cluster muster has not admitted it as node n3");
             assertThat(folder.raftFolder()).doesNotExist();
         }
     }
@@ -159,7 +159,7 @@ final class DataFolderTest {
         open("n1", "c").close();
         Files.delete(root.resolve("identity"));
         Files.createDirectories(root.resolve("raft"));
-        assertRefused(Kind.UNUSABLE, "is missing beside a log", "n1", "c");
+        assertRefused(Kind.UNUSABLE, "is missing although there is a log", "n1", "c");
     }
 
     @Test

@@ -43,7 +43,7 @@ final class WatchHubTest {
     private final List<Long> lags = new ArrayList<>();
     private final WatchHub hub = WatchHub.start(replica, freshness, loop, "group-1", lags::add);
     private final RecordingSink client = new RecordingSink();
-    private final WatchStream stream = hub.open(client);
+    private final WatchSubscriptions stream = hub.open(client);
 
     @Test
     void aWatchBeginsWithTheWholeService() {
@@ -82,7 +82,7 @@ final class WatchHubTest {
         Replicas.registered(replica, "orders", "a", 0);
         loop.advance(ROUND);
 
-        WatchStream later = hub.open(client);
+        WatchSubscriptions later = hub.open(client);
         subscribe(later, 1, "orders", ByteString.EMPTY);
         assertUpToDate(1, "orders");
 
@@ -363,7 +363,7 @@ final class WatchHubTest {
         List<RecordingSink> clients =
                 Stream.generate(RecordingSink::new).limit(160).toList();
         clients.forEach(each -> {
-            WatchStream both = hub.open(each);
+            WatchSubscriptions both = hub.open(each);
             subscribe(both, 1, "orders", ByteString.EMPTY);
             subscribe(both, 2, "billing", ByteString.EMPTY);
         });
@@ -442,7 +442,7 @@ final class WatchHubTest {
     void everyCopyIsUpToDateAfterManyRandomChanges() {
         Random random = new Random(7);
         RecordingSink slow = new RecordingSink();
-        WatchStream slowStream = hub.open(slow);
+        WatchSubscriptions slowStream = hub.open(slow);
         subscribe(1, "s0", ByteString.EMPTY);
         subscribe(2, "s1", ByteString.EMPTY);
         subscribe(slowStream, 1, "s0", ByteString.EMPTY);
@@ -485,7 +485,7 @@ final class WatchHubTest {
     @Test
     void aStreamThatThrewEndsAloneAndIsReported() {
         RecordingSink other = new RecordingSink();
-        WatchStream otherStream = hub.open(other);
+        WatchSubscriptions otherStream = hub.open(other);
         subscribe(1, "orders", ByteString.EMPTY);
         subscribe(otherStream, 1, "orders", ByteString.EMPTY);
         client.throwing = true;
@@ -502,7 +502,7 @@ final class WatchHubTest {
         subscribe(stream, watch, service, token);
     }
 
-    private void subscribe(WatchStream in, long watch, String service, ByteString token) {
+    private void subscribe(WatchSubscriptions in, long watch, String service, ByteString token) {
         in.subscribe(Subscribe.newBuilder()
                 .setWatch(watch)
                 .setService(service)

@@ -31,6 +31,7 @@ final class FieldLimits {
             entry("muster.v1.KeepAliveRequest.leases", Map.of("maxItems", Limits.MAX_LEASES_PER_KEEP_ALIVE)),
             entry("muster.v1.NextKeySetRequest.size", range(1, Limits.MAX_KEYSET_SIZE)),
             entry("muster.v1.ListServicesRequest.page_size", range(0, Limits.MAX_PAGE_SIZE)),
+            entry("muster.v1.ListInstancesRequest.page_size", range(0, Limits.MAX_PAGE_SIZE)),
             entry("muster.v1.ListEventsRequest.page_size", range(0, Limits.MAX_PAGE_SIZE)),
             entry("muster.v1.LedgerRequest.page_size", range(0, Limits.MAX_PAGE_SIZE)),
             entry("muster.v1.ReadOptions.max_age_millis", range(0, Limits.MAX_READ_AGE_MILLIS)));

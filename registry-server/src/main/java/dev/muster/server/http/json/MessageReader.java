@@ -25,6 +25,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads messages from JSON. Rejects unknown fields, so that a misspelt name is not ignored. Accepts strings instead of
@@ -66,19 +67,22 @@ public final class MessageReader {
     /**
      * Sets the fields of the message.
      *
+     * @param others further names that the caller accepts, for the error
      * @throws Rejection if a field is unknown or has an invalid value; names the field
      */
-    public static void read(JsonObject object, Message.Builder message) {
-        read("", object, message);
+    public static void read(JsonObject object, Message.Builder message, String... others) {
+        read("", object, message, others);
     }
 
-    private static void read(String path, JsonObject object, Message.Builder message) {
+    private static void read(String path, JsonObject object, Message.Builder message, String... others) {
         Map<String, JsonField> fields = JsonFields.of(message.getDescriptorForType());
         for (Map.Entry<String, JsonElement> entry : object.entrySet()) {
             String name = path + entry.getKey();
             JsonField field = fields.get(entry.getKey());
             if (field == null) {
-                throw Rejection.invalid(name, shown(entry.getValue()), "one of " + String.join(", ", fields.keySet()));
+                String expected = Stream.concat(fields.keySet().stream(), Stream.of(others))
+                        .collect(Collectors.joining(", ", "one of ", ""));
+                throw Rejection.invalid(name, shown(entry.getValue()), expected);
             }
             if (!entry.getValue().isJsonNull()) {
                 set(name, entry.getValue(), field, field.owner(message));

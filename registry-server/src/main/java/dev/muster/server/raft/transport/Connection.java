@@ -107,7 +107,7 @@ final class Connection implements Closeable {
         byte code = in.readByte();
         Kind kind = Kind.of(code);
         if (kind == null) {
-            throw new IOException("a frame of the unknown kind " + code);
+            throw new IOException("a frame of unknown kind " + code);
         }
         // Allocates memory only for received bytes, not for the announced length.
         byte[] message = in.readNBytes(length - 1);

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.clients;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+
+/**
+ * An application that registers itself as Spring Cloud does it. Prints twice a second which instances it knows, in one line:
+ * {@code knows billing/10.0.0.5:80 orders/10.0.0.6:8080}.
+ */
+@SpringBootConfiguration(proxyBeanMethods = false)
+@EnableAutoConfiguration
+public class DiscoveringApplication {
+    private static final long INTERVAL_MILLIS = 500;
+
+    public static void main(String[] arguments) throws InterruptedException {
+        DiscoveryClient discovery =
+                SpringApplication.run(DiscoveringApplication.class, arguments).getBean(DiscoveryClient.class);
+        while (true) {
+            List<String> known = discovery.getServices().stream()
+                    .flatMap(service -> discovery.getInstances(service).stream()
+                            .map(instance -> service + "/" + instance.getHost() + ":" + instance.getPort()))
+                    .sorted()
+                    .toList();
+            System.out.println("knows " + String.join(" ", known));
+            TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
+        }
+    }
+}

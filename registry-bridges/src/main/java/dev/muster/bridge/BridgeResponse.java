@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge;
+
+import com.google.protobuf.ByteString;
+import java.util.Map;
+
+/**
+ * The response of a bridge. Immutable.
+ *
+ * @param status the HTTP status code
+ * @param headers in addition to those of every response
+ */
+public record BridgeResponse(int status, String contentType, ByteString body, Map<String, String> headers) {
+    public static final String JSON = "application/json";
+
+    /** Copies the map. */
+    public BridgeResponse {
+        headers = Map.copyOf(headers);
+    }
+
+    public static BridgeResponse of(String contentType, String body) {
+        return new BridgeResponse(200, contentType, ByteString.copyFromUtf8(body), Map.of());
+    }
+
+    /** A response without a body. */
+    public static BridgeResponse empty(int status) {
+        return new BridgeResponse(status, JSON, ByteString.EMPTY, Map.of());
+    }
+}

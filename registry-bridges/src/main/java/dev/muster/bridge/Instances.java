@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge;
+
+import dev.muster.v1.Endpoint;
+import dev.muster.v1.Instance;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What all bridges show of an instance in the same way. Stateless. */
+public final class Instances {
+    /** The name of the endpoint that clients get which expect only one. */
+    public static final String MAIN_ENDPOINT = "http";
+
+    /** The start of the names of metadata that belongs to a bridge. */
+    public static final String OWN_METADATA = "muster.";
+
+    private Instances() {}
+
+    /** Returns the endpoint for clients that expect only one: the one named "http", or else the first. */
+    public static Endpoint mainEndpoint(Instance instance) {
+        List<Endpoint> endpoints = instance.getEndpointsList();
+        return endpoints.stream()
+                .filter(endpoint -> endpoint.getName().equals(MAIN_ENDPOINT))
+                .findFirst()
+                .orElseGet(() -> endpoints.get(0));
+    }
+
+    /** Whether clients may send requests to the instance. */
+    public static boolean takesRequests(Instance instance) {
+        return instance.getStatus() == dev.muster.v1.Status.STATUS_UP && instance.getWeight() > 0;
+    }
+
+    /**
+     * Returns the metadata of an instance for clients whose registry has no zones, weights and versions: these are added, unless
+     * the instance has metadata with that name.
+     */
+    public static Map<String, String> metadata(Instance instance) {
+        Map<String, String> metadata = new TreeMap<>(instance.getMetadataMap());
+        metadata.keySet().removeIf(name -> name.startsWith(OWN_METADATA));
+        addMissing(metadata, "zone", instance.getZone());
+        addMissing(metadata, "version", instance.getVersion());
+        addMissing(metadata, "weight", Integer.toString(instance.getWeight()));
+        return metadata;
+    }
+
+    private static void addMissing(Map<String, String> metadata, String name, String value) {
+        if (!value.isEmpty()) {
+            metadata.putIfAbsent(name, value);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge;
+
+import dev.muster.core.Rejection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Creates long responses, one after the other, on a thread that exists only while there are any. The thread of the connections
+ * would otherwise serve nobody else in that time. Thread-safe.
+ */
+public final class Renderer implements Executor {
+    private static final int MAX_WAITING = 10_000;
+
+    private final int maxWaiting;
+    private final ThreadPoolExecutor thread;
+
+    /** Refuses further responses while 10,000 wait. */
+    public Renderer() {
+        this(MAX_WAITING);
+    }
+
+    /** Refuses further responses while so many wait. */
+    public Renderer(int maxWaiting) {
+        this.maxWaiting = maxWaiting;
+        this.thread = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(maxWaiting), task -> {
+            Thread created = new Thread(task, "muster-bridges");
+            created.setDaemon(true);
+            return created;
+        });
+    }
+
+    /** Runs the task after those before it. */
+    @Override
+    public void execute(Runnable task) {
+        try {
+            thread.execute(task);
+        } catch (RejectedExecutionException busy) {
+            throw Rejection.limit("waiting requests to bridges", maxWaiting);
+        }
+    }
+
+    /** Creates a response. */
+    public <T> CompletableFuture<T> render(Supplier<T> response) {
+        return CompletableFuture.supplyAsync(response, this);
+    }
+}

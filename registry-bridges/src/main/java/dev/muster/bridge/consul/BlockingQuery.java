@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul;
+
+import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.BridgeResponse;
+import dev.muster.bridge.Changes;
+import dev.muster.bridge.Renderer;
+import dev.muster.bridge.View;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Answers a request for a list: at once, or when the list has another index than the client knows, or after the time that the
+ * client wants to wait. Runs on the thread of the renderer.
+ */
+final class BlockingQuery {
+    private final ConsulLists list;
+    private final ConsulQuery query;
+    private final String name;
+    private final BridgeCaller caller;
+    private final Changes changes;
+    private final Renderer renderer;
+    private final TextCache texts;
+    private final CompletableFuture<BridgeResponse> response = new CompletableFuture<>();
+    private final long started = System.nanoTime();
+
+    BlockingQuery(
+            ConsulLists list,
+            ConsulQuery query,
+            String name,
+            BridgeCaller caller,
+            Changes changes,
+            Renderer renderer,
+            TextCache texts) {
+        this.list = list;
+        this.query = query;
+        this.name = name;
+        this.caller = caller;
+        this.changes = changes;
+        this.renderer = renderer;
+        this.texts = texts;
+    }
+
+    CompletableFuture<BridgeResponse> start() {
+        renderer.execute(this::check);
+        return response;
+    }
+
+    private void check() {
+        if (response.isDone()) {
+            return;
+        }
+        try {
+            // Before the state is read, so that no change is missed.
+            CompletableFuture<Void> change =
+                    query.index() == 0 ? CompletableFuture.completedFuture(null) : changes.next();
+            View view = caller.view();
+            long index = list.index(view, query, name);
+            long left = query.maxWait().toNanos() - (System.nanoTime() - started);
+            if (index != query.index() || left <= 0) {
+                String json = texts.get(
+                        new TextCache.Key(list, query.withoutPosition(), name, view.roles()),
+                        new TextCache.Version(index, view.state().access().fingerprint()),
+                        () -> list.list(view, query, name));
+                response.complete(ConsulBridge.response(json, index));
+            } else {
+                var unused = change.copy()
+                        .completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
+                        .thenRunAsync(this::check, renderer)
+                        .whenComplete((checked, failure) -> {
+                            // The renderer refuses work when too many clients wait.
+                            if (failure != null) {
+                                response.completeExceptionally(failure);
+                            }
+                        });
+            }
+        } catch (RuntimeException failure) {
+            response.completeExceptionally(failure);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import com.google.protobuf.ByteString;
+import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.BridgeRequest;
+import dev.muster.bridge.BridgeResponse;
+import dev.muster.bridge.Changes;
+import dev.muster.bridge.HttpBridge;
+import dev.muster.bridge.Renderer;
+import dev.muster.core.Rejection;
+import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.Member;
+import dev.muster.v1.MembersRequest;
+import dev.muster.v1.Reason;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Lists services for programs that read them from Consul. Refuses all other calls of that API, so that no program takes this for
+ * more than it is. Thread-safe.
+ */
+public final class ConsulBridge implements HttpBridge {
+    private static final String BASE = "/v1/";
+    /** The parts of the API of Consul. This registry uses none of these names. */
+    private static final Set<String> PARTS = Set.of(
+            "acl",
+            "agent",
+            "catalog",
+            "config",
+            "connect",
+            "coordinate",
+            "discovery-chain",
+            "event",
+            "exported-services",
+            "health",
+            "imported-services",
+            "internal",
+            "kv",
+            "namespace",
+            "namespaces",
+            "operator",
+            "partition",
+            "partitions",
+            "peering",
+            "peerings",
+            "query",
+            "session",
+            "snapshot",
+            "status",
+            "txn");
+    /** Some programs read it to find out what the server can do. */
+    private static final String VERSION = "1.22.0";
+
+    private final Changes changes;
+    private final Renderer renderer = new Renderer();
+    private final TextCache texts = new TextCache();
+
+    /** {@code changes} hears of each change of the state. */
+    public ConsulBridge(Changes changes) {
+        this.changes = changes;
+    }
+
+    @Override
+    public boolean covers(String path) {
+        return path.startsWith(BASE)
+                && PARTS.contains(path.substring(BASE.length()).split("/", 2)[0]);
+    }
+
+    @Override
+    public CompletableFuture<BridgeResponse> answer(BridgeRequest request) {
+        BridgeCaller caller = request.caller(request.header("x-consul-token").filter(token -> !token.isEmpty()));
+        String path = request.path().substring(BASE.length()).replaceFirst("/$", "");
+        int slash = path.lastIndexOf('/');
+        String name = URLDecoder.decode(path.substring(slash + 1).replace("+", "%2B"), StandardCharsets.UTF_8);
+        if (request.method().equals("GET")) {
+            switch (path) {
+                case "agent/self" -> {
+                    return CompletableFuture.completedFuture(response(self().toString(), 1));
+                }
+                case "status/leader" -> {
+                    return leader(caller);
+                }
+                case "catalog/services" -> {
+                    return list(ConsulLists.SERVICES, request, caller, "");
+                }
+                default -> {
+                    // Paths that end with a name follow.
+                }
+            }
+            switch (path.substring(0, Math.max(0, slash))) {
+                case "health/state" -> {
+                    return list(ConsulLists.CHECKS, request, caller, name);
+                }
+                case "health/service" -> {
+                    return list(ConsulLists.HEALTH, request, caller, name);
+                }
+                case "catalog/service" -> {
+                    return list(ConsulLists.INSTANCES, request, caller, name);
+                }
+                default -> {
+                    // All other paths are refused.
+                }
+            }
+        }
+        throw Rejection.of(
+                Reason.REASON_UNSUPPORTED,
+                request.method() + " " + request.path()
+                        + " is a call of Consul that this registry does not support; programs can only read services"
+                        + " here");
+    }
+
+    private CompletableFuture<BridgeResponse> list(
+            ConsulLists list, BridgeRequest request, BridgeCaller caller, String name) {
+        ConsulQuery query = ConsulQuery.of(request);
+        return new BlockingQuery(list, query, name, caller, changes, renderer, texts).start();
+    }
+
+    private static JsonObject self() {
+        JsonObject config = new JsonObject();
+        config.addProperty("Datacenter", ConsulQuery.DATACENTER);
+        config.addProperty("NodeName", "muster");
+        config.addProperty("Version", VERSION);
+        JsonObject self = new JsonObject();
+        self.add("Config", config);
+        self.add("Member", new JsonObject());
+        return self;
+    }
+
+    private static CompletableFuture<BridgeResponse> leader(BridgeCaller caller) {
+        return caller.call(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
+                .thenApply(members -> members.getMembersList().stream()
+                        .filter(Member::getLeader)
+                        .map(Member::getRaftAddress)
+                        .findFirst()
+                        .orElse(""))
+                .thenApply(address -> response(new JsonPrimitive(address).toString(), 1));
+    }
+
+    static BridgeResponse response(String json, long index) {
+        return new BridgeResponse(
+                200,
+                BridgeResponse.JSON,
+                ByteString.copyFromUtf8(json),
+                Map.of(
+                        "x-consul-index", Long.toString(index),
+                        "x-consul-knownleader", "true",
+                        "x-consul-lastcontact", "0"));
+    }
+}

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.muster.bridge.Instances;
+import dev.muster.v1.Endpoint;
+import dev.muster.v1.Instance;
+import dev.muster.v1.Status;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * An instance in the forms of Consul. Its node is the host of its endpoint, because this registry does not know machines.
+ * Immutable.
+ */
+final class ConsulInstance {
+    private static final String TAGS = "tags";
+    private static final String PASSING = "passing";
+    private static final String CRITICAL = "critical";
+
+    private final Instance instance;
+    private final Endpoint endpoint;
+    private final List<String> tags;
+
+    ConsulInstance(Instance instance) {
+        this.instance = instance;
+        this.endpoint = Instances.mainEndpoint(instance);
+        this.tags = Arrays.stream(
+                        instance.getMetadataMap().getOrDefault(TAGS, "").split(","))
+                .map(String::trim)
+                .filter(tag -> !tag.isEmpty())
+                .toList();
+    }
+
+    /** The tags in the metadata entry "tags", separated by commas. */
+    List<String> tags() {
+        return tags;
+    }
+
+    boolean isPassing() {
+        return Instances.takesRequests(instance);
+    }
+
+    String status() {
+        return isPassing() ? PASSING : CRITICAL;
+    }
+
+    /** Returns the entry in a list of a service with its health. */
+    JsonObject entry() {
+        JsonObject node = new JsonObject();
+        node.addProperty("ID", "");
+        node.addProperty("Node", endpoint.getHost());
+        node.addProperty("Address", endpoint.getHost());
+        node.addProperty("Datacenter", ConsulQuery.DATACENTER);
+        node.add("TaggedAddresses", new JsonObject());
+        node.add("Meta", new JsonObject());
+
+        JsonObject service = new JsonObject();
+        service.addProperty("ID", instance.getKey().getId());
+        service.addProperty("Service", instance.getKey().getService());
+        service.add("Tags", array(tags));
+        service.addProperty("Address", endpoint.getHost());
+        service.addProperty("Port", endpoint.getPort());
+        service.add("Meta", meta());
+        service.add("Weights", weights());
+
+        JsonArray checks = new JsonArray();
+        checks.add(check());
+        JsonObject entry = new JsonObject();
+        entry.add("Node", node);
+        entry.add("Service", service);
+        entry.add("Checks", checks);
+        return entry;
+    }
+
+    /** Returns the entry in a list of a service without its health. */
+    JsonObject catalogEntry() {
+        JsonObject entry = new JsonObject();
+        entry.addProperty("ID", "");
+        entry.addProperty("Node", endpoint.getHost());
+        entry.addProperty("Address", endpoint.getHost());
+        entry.addProperty("Datacenter", ConsulQuery.DATACENTER);
+        entry.addProperty("ServiceID", instance.getKey().getId());
+        entry.addProperty("ServiceName", instance.getKey().getService());
+        entry.addProperty("ServiceAddress", endpoint.getHost());
+        entry.addProperty("ServicePort", endpoint.getPort());
+        entry.add("ServiceTags", array(tags));
+        entry.add("ServiceMeta", meta());
+        entry.add("ServiceWeights", weights());
+        return entry;
+    }
+
+    /** Returns the status as the result of a check. Clients recognize an instance in maintenance by the id and the name. */
+    JsonObject check() {
+        boolean drains = instance.getStatus() == Status.STATUS_DRAINING
+                || (instance.getStatus() == Status.STATUS_UP && !isPassing());
+        String id = instance.getKey().getId();
+        JsonObject check = new JsonObject();
+        check.addProperty("Node", endpoint.getHost());
+        check.addProperty("CheckID", (drains ? "_service_maintenance:" : "service:") + id);
+        check.addProperty("Name", drains ? "Service Maintenance Mode" : "Muster status");
+        check.addProperty("Status", status());
+        check.addProperty("Notes", "");
+        check.addProperty("Output", "");
+        check.addProperty("ServiceID", id);
+        check.addProperty("ServiceName", instance.getKey().getService());
+        check.add("ServiceTags", array(tags));
+        return check;
+    }
+
+    private JsonObject meta() {
+        Map<String, String> metadata = Instances.metadata(instance);
+        metadata.remove(TAGS);
+        metadata.putIfAbsent("secure", Boolean.toString(endpoint.getProtocol().equals("https")));
+        for (Endpoint other : instance.getEndpointsList()) {
+            if (!other.equals(endpoint)) {
+                String host = other.getHost().contains(":") ? "[" + other.getHost() + "]" : other.getHost();
+                metadata.putIfAbsent("endpoint." + other.getName(), host + ":" + other.getPort());
+            }
+        }
+        JsonObject meta = new JsonObject();
+        metadata.forEach(meta::addProperty);
+        return meta;
+    }
+
+    private JsonObject weights() {
+        JsonObject weights = new JsonObject();
+        weights.addProperty("Passing", instance.getWeight());
+        weights.addProperty("Warning", 1);
+        return weights;
+    }
+
+    static JsonArray array(Iterable<String> texts) {
+        JsonArray array = new JsonArray();
+        texts.forEach(array::add);
+        return array;
+    }
+}

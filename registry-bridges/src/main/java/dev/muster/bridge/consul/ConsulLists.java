@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul;
+
+import com.google.gson.JsonObject;
+import dev.muster.bridge.View;
+import dev.muster.core.Rejection;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.name.ServiceName;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The lists that clients can wait for. Each has an index, which rises when the list changes. Stateless. */
+enum ConsulLists {
+    /** The names of all services with their tags. */
+    SERVICES {
+        @Override
+        String list(View view, ConsulQuery query, String name) {
+            JsonObject services = new JsonObject();
+            for (ServiceEntry service : view.services(query.namespace())) {
+                Set<String> tags = new TreeSet<>();
+                service.unordered()
+                        .forEach(instance -> tags.addAll(read(instance).tags()));
+                services.add(service.service(), ConsulInstance.array(tags));
+            }
+            return services.toString();
+        }
+    },
+
+    /** The checks of all services with the state that is named, or with any. */
+    CHECKS {
+        @Override
+        String list(View view, ConsulQuery query, String name) {
+            Predicate<ConsulInstance> wanted = instance -> name.equals("any") || name.equals(instance.status());
+            return select(view.services(query.namespace()), wanted, ConsulInstance::check);
+        }
+    },
+
+    /** The instances of a service with their health. */
+    HEALTH {
+        @Override
+        String list(View view, ConsulQuery query, String name) {
+            Predicate<ConsulInstance> wanted = instance -> (!query.passing() || instance.isPassing())
+                    && instance.tags().containsAll(query.tags());
+            return select(services(view, query, name), wanted, ConsulInstance::entry);
+        }
+    },
+
+    /** The instances of a service without their health. */
+    INSTANCES {
+        @Override
+        String list(View view, ConsulQuery query, String name) {
+            Predicate<ConsulInstance> wanted = instance -> instance.tags().containsAll(query.tags());
+            return select(services(view, query, name), wanted, ConsulInstance::catalogEntry);
+        }
+    };
+
+    /** A list of this size has about 50 MB. */
+    private static final int MAX_INSTANCES = 50_000;
+    /**
+     * Each restore of a backup lowers the revisions, and some clients do not notice it if an index falls. So it also contains the
+     * number of restores. JavaScript reads numbers up to 2^53 exactly.
+     */
+    private static final long EPOCH_STEP = 1_000_000_000_000L;
+
+    /** Returns the list as JSON. {@code name} is the last part of the path. */
+    abstract String list(View view, ConsulQuery query, String name);
+
+    /** Returns the index of the list. It is never 0, which clients take for none. */
+    long index(View view, ConsulQuery query, String name) {
+        long newest = switch (this) {
+            case SERVICES, CHECKS -> view.revision(query.namespace());
+            case HEALTH, INSTANCES -> {
+                ServiceEntry service = view.service(ServiceName.of(query.namespace(), name));
+                yield service == null ? 0 : service.revision();
+            }
+        };
+        return Math.max(1, (view.state().epochOrdinal() - 1) * EPOCH_STEP + newest);
+    }
+
+    private static List<ServiceEntry> services(View view, ConsulQuery query, String name) {
+        @Nullable ServiceEntry service = view.service(ServiceName.of(query.namespace(), name));
+        return service == null ? List.of() : List.of(service);
+    }
+
+    private static String select(
+            List<ServiceEntry> services, Predicate<ConsulInstance> wanted, Function<ConsulInstance, JsonObject> form) {
+        if (services.stream().mapToInt(ServiceEntry::size).sum() > MAX_INSTANCES) {
+            throw Rejection.limit("instances in a list for clients of Consul", MAX_INSTANCES);
+        }
+        StringBuilder list = new StringBuilder("[");
+        for (ServiceEntry service : services) {
+            for (InstanceRecord record : service.instances()) {
+                ConsulInstance instance = read(record);
+                if (wanted.test(instance)) {
+                    list.append(list.length() > 1 ? "," : "").append(form.apply(instance));
+                }
+            }
+        }
+        return list.append(']').toString();
+    }
+
+    private static ConsulInstance read(InstanceRecord record) {
+        return new ConsulInstance(record.toInstance());
+    }
+}

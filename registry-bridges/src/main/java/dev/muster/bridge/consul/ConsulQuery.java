@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul;
+
+import dev.muster.bridge.BridgeRequest;
+import dev.muster.core.Rejection;
+import dev.muster.core.name.ServiceName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The parameters of a request. Unknown ones have no effect, because they select a way to read that makes no difference here.
+ * Immutable.
+ *
+ * @param index the index of the last answer that the client knows; 0 for none
+ * @param maxWait how long to wait for another one
+ * @param passing whether the client wants only instances that take requests
+ * @param tags the tags that an instance must have
+ */
+record ConsulQuery(String namespace, long index, Duration maxWait, boolean passing, List<String> tags) {
+    /** The name that Consul gives to a data center that has no other one. */
+    static final String DATACENTER = "dc1";
+
+    private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(10);
+
+    /** Without their effect, the answer would contain instances that the client does not want. */
+    private static final Set<String> UNSUPPORTED = Set.of("filter", "node-meta", "peer", "partition", "sg");
+
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(?:\\.\\d+)?(ms|s|m|h)");
+
+    /** Copies the list. */
+    ConsulQuery {
+        tags = List.copyOf(tags);
+    }
+
+    static ConsulQuery of(BridgeRequest request) {
+        for (String name : UNSUPPORTED) {
+            request.parameter(name).filter(value -> !value.isEmpty()).ifPresent(value -> {
+                throw Rejection.invalid(name, value, "a request without this parameter, which is not supported");
+            });
+        }
+        request.parameter("dc")
+                .filter(name -> !name.isEmpty() && !name.equals(DATACENTER))
+                .ifPresent(name -> {
+                    throw Rejection.invalid("dc", name, DATACENTER + ", the only data center");
+                });
+        return new ConsulQuery(
+                request.parameter("ns").filter(name -> !name.isEmpty()).orElse(ServiceName.DEFAULT_NAMESPACE),
+                request.parameter("index").map(ConsulQuery::index).orElse(0L),
+                request.parameter("wait").map(ConsulQuery::duration).orElse(DEFAULT_WAIT),
+                isSet(request.parameter("passing")),
+                request.parameters().getOrDefault("tag", List.of()));
+    }
+
+    /** Returns the same query for a client that knows no answer. Its answer depends on nothing else. */
+    ConsulQuery withoutPosition() {
+        return new ConsulQuery(namespace, 0, Duration.ZERO, passing, tags);
+    }
+
+    private static boolean isSet(Optional<String> flag) {
+        return flag.filter(value -> value.isEmpty() || value.equals("1") || value.equalsIgnoreCase("true"))
+                .isPresent();
+    }
+
+    private static long index(String text) {
+        try {
+            return text.isEmpty() ? 0 : Long.parseUnsignedLong(text);
+        } catch (NumberFormatException e) {
+            throw Rejection.invalid("index", text, "the header X-Consul-Index of the last response");
+        }
+    }
+
+    /** Parses a duration such as {@code 30s}, {@code 120000ms} or {@code 1m30s}. A long one is shortened. */
+    private static Duration duration(String text) {
+        Duration sum = Duration.ZERO;
+        int end = 0;
+        Matcher part = DURATION.matcher(text);
+        while (part.lookingAt()) {
+            long number = Long.parseLong(part.group(1));
+            sum = sum.plus(
+                    switch (part.group(2)) {
+                        case "ms" -> Duration.ofMillis(number);
+                        case "s" -> Duration.ofSeconds(number);
+                        case "m" -> Duration.ofMinutes(number);
+                        default -> Duration.ofHours(number);
+                    });
+            end = part.end();
+            part.region(end, text.length());
+        }
+        if (end < text.length()) {
+            throw Rejection.invalid("wait", text, "a duration, such as 30s or 5m");
+        }
+        return sum.isZero() ? DEFAULT_WAIT : sum.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : sum;
+    }
+}

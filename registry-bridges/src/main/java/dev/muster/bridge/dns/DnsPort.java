@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.dns;
+
+import dev.muster.bridge.BridgeCaller;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.codec.LengthFieldPrepender;
+import io.netty.handler.flow.FlowControlHandler;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The DNS port of a node: the same number for UDP and TCP, and one thread for both. Bounds the number of connections, the size of
+ * queries, and the time that a connection may be idle. Thread-safe.
+ */
+public final class DnsPort implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DnsPort.class);
+
+    private static final int MAX_CONNECTIONS = 1_000;
+    private static final int MAX_QUERY_BYTES = 4 * 1024;
+    private static final int LENGTH_BYTES = 2;
+    private static final int IDLE_SECONDS = 10;
+    private static final long STOP_MILLIS = 400;
+
+    private final EventLoopGroup thread =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("muster-dns", true), NioIoHandler.newFactory());
+    private final DnsResponder responder;
+    private final InetSocketAddress address;
+    /** Confined to the thread. */
+    private int connections;
+
+    private DnsPort(InetSocketAddress address, Function<String, BridgeCaller> callers) throws IOException {
+        this.responder = new DnsResponder(callers, new SplittableRandom());
+        Channel tcp = bind(new ServerBootstrap()
+                .group(thread)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.AUTO_READ, false)
+                .childHandler(new Connection())
+                .bind(address));
+        this.address = (InetSocketAddress) tcp.localAddress();
+        var unused = bind(new Bootstrap()
+                .group(thread)
+                .channel(NioDatagramChannel.class)
+                .handler(new Datagrams())
+                .bind(this.address));
+    }
+
+    /**
+     * Opens the port.
+     *
+     * @param callers returns the client with this IP address, which has no credentials
+     */
+    public static DnsPort open(InetSocketAddress address, Function<String, BridgeCaller> callers) throws IOException {
+        return new DnsPort(address, callers);
+    }
+
+    private Channel bind(ChannelFuture binding) throws IOException {
+        if (!binding.awaitUninterruptibly().isSuccess()) {
+            close();
+            throw new IOException(binding.cause().getMessage(), binding.cause());
+        }
+        return binding.channel();
+    }
+
+    /** The port number. */
+    public int port() {
+        return address.getPort();
+    }
+
+    /** Closes the port and all connections. */
+    @Override
+    public void close() {
+        var unused = thread.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static String host(InetSocketAddress client) {
+        return client.getAddress().getHostAddress();
+    }
+
+    private final class Datagrams extends SimpleChannelInboundHandler<DatagramPacket> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
+            Optional<byte[]> response =
+                    responder.overUdp(ByteBufUtil.getBytes(packet.content()), host(packet.sender()));
+            if (response.isPresent()) {
+                var unused = context.writeAndFlush(
+                        new DatagramPacket(Unpooled.wrappedBuffer(response.get()), packet.sender()));
+            }
+        }
+
+        /** For example if the client has closed its port before the answer arrived. The port stays open. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            LOG.debug("a DNS packet was not processed", cause);
+        }
+    }
+
+    private final class Connection extends ChannelInitializer<SocketChannel> {
+        @Override
+        protected void initChannel(SocketChannel connection) {
+            if (connections == MAX_CONNECTIONS) {
+                var unused = connection.close();
+                return;
+            }
+            connections++;
+            connection.closeFuture().addListener(closed -> connections--);
+            connection
+                    .pipeline()
+                    .addLast(
+                            new ReadTimeoutHandler(IDLE_SECONDS),
+                            new LengthFieldBasedFrameDecoder(MAX_QUERY_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES),
+                            new LengthFieldPrepender(LENGTH_BYTES),
+                            new FlowControlHandler(),
+                            new Queries());
+        }
+    }
+
+    /** Reads the next query of a connection when the response to the last one was sent, so that no responses pile up. */
+    private final class Queries extends SimpleChannelInboundHandler<ByteBuf> {
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            context.read();
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
+            InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
+            Optional<byte[]> response = responder.overTcp(ByteBufUtil.getBytes(query), host(client));
+            if (response.isPresent()) {
+                context.writeAndFlush(Unpooled.wrappedBuffer(response.get())).addListener(sent -> context.read());
+            } else {
+                var unused = context.close();
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            LOG.debug("a DNS connection was closed", cause);
+            var unused = context.close();
+        }
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.dns;
+
+import com.google.protobuf.ByteString;
+import io.netty.util.NetUtil;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes names of DNS, and addresses as names. Stateless. */
+final class Names {
+    static final String ZONE = "muster";
+    /** Names of addresses are below this one. They contain the address, so nothing has to be stored for them. */
+    static final String ADDRESSES = "addr";
+
+    private Names() {}
+
+    /** Encodes a valid name of up to 253 characters. */
+    static ByteString encode(String name) {
+        ByteString.Output encoded = ByteString.newOutput();
+        for (String label : name.split("\\.", -1)) {
+            // The last one of a name that ends with a dot is empty.
+            if (!label.isEmpty()) {
+                encoded.write(label.length());
+                encoded.write(label.getBytes(StandardCharsets.ISO_8859_1), 0, label.length());
+            }
+        }
+        encoded.write(0);
+        return encoded.toByteString();
+    }
+
+    /** Returns the bytes of an IP address; null if the host is a name. */
+    static byte @Nullable [] address(String host) {
+        return NetUtil.createByteArrayFromIpAddressString(host);
+    }
+
+    /** Returns the name that stands for the address, such as {@code 0a000005.addr.muster}. */
+    static String of(byte[] address) {
+        return HexFormat.of().formatHex(address) + "." + ADDRESSES + "." + ZONE;
+    }
+
+    /** Returns the address in the first label of a name from {@link #of}; null if it contains none. */
+    static byte @Nullable [] parse(String label) {
+        if (label.length() != 8 && label.length() != 32) {
+            return null;
+        }
+        try {
+            return HexFormat.of().parseHex(label);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.dns;
+
+import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
+
+/**
+ * A record of an answer. Immutable.
+ *
+ * @param name the encoded name
+ */
+record ResourceRecord(ByteString name, int type, ByteString data) {
+    /** A reference to the name in the question, which directly follows the header. */
+    static final ByteString ASKED_NAME = ByteString.copyFrom(new byte[] {(byte) 0xC0, DnsQuery.HEADER_BYTES});
+
+    static final int INTERNET = 1;
+
+    private static final int FIXED_BYTES = 10;
+    /** Clients see a change after this time. Some of them take 0 for a second, too. */
+    private static final int TTL_SECONDS = 1;
+
+    int size() {
+        return name.size() + FIXED_BYTES + data.size();
+    }
+
+    void writeTo(ByteBuffer out) {
+        name.copyTo(out);
+        out.putShort((short) type)
+                .putShort((short) INTERNET)
+                .putInt(TTL_SECONDS)
+                .putShort((short) data.size());
+        data.copyTo(out);
+    }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.dns;
+
+import com.google.protobuf.ByteString;
+import dev.muster.bridge.Instances;
+import dev.muster.core.Limits;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.v1.Endpoint;
+import dev.muster.v1.Instance;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The records of a service: those of its instances that take requests, ordered by id. Immutable.
+ *
+ * @param ipv4 the addresses of type A under the name of the service
+ * @param ipv6 the addresses of type AAAA under the name of the service
+ * @param servers the records of type SRV
+ * @param targets the addresses under the names that the servers have
+ */
+record ServiceRecords(
+        List<ResourceRecord> ipv4,
+        List<ResourceRecord> ipv6,
+        List<ResourceRecord> servers,
+        List<ResourceRecord> targets) {
+    /** More than the largest message can contain. */
+    private static final int MAX_INSTANCES = 4_096;
+
+    private static final int IPV4_BYTES = 4;
+
+    /** HAProxy divides weights by 256 and rounds up, so that all small ones become equal. */
+    private static final int MAX_WEIGHT_FACTOR = 256;
+
+    private record Server(Endpoint endpoint, int weight) {}
+
+    /** {@code endpoint} is the name of an endpoint; an empty one means the one for clients that expect only one. */
+    static ServiceRecords of(ServiceEntry service, String endpoint) {
+        List<Server> found = new ArrayList<>();
+        for (InstanceRecord record : service.instances()) {
+            if (found.size() == MAX_INSTANCES) {
+                break;
+            }
+            if (record.serving()) {
+                Instance instance = record.toInstance();
+                if (Instances.takesRequests(instance)) {
+                    endpoint(instance, endpoint).ifPresent(at -> found.add(new Server(at, instance.getWeight())));
+                }
+            }
+        }
+        int highest = found.stream().mapToInt(Server::weight).max().orElse(1);
+        int factor = Math.min(MAX_WEIGHT_FACTOR, Limits.MAX_WEIGHT / highest);
+        List<ResourceRecord> servers = new ArrayList<>();
+        Map<String, byte[]> addresses = new LinkedHashMap<>();
+        for (Server server : found) {
+            String host = server.endpoint().getHost();
+            byte[] address = Names.address(host);
+            String target = address == null ? host : Names.of(address);
+            if (address != null) {
+                addresses.put(target, address);
+            }
+            servers.add(server(target, server.endpoint().getPort(), server.weight() * factor));
+        }
+        return new ServiceRecords(
+                addresses(addresses, true),
+                addresses(addresses, false),
+                List.copyOf(servers),
+                addresses.entrySet().stream()
+                        .map(named -> address(Names.encode(named.getKey()), named.getValue()))
+                        .toList());
+    }
+
+    private static Optional<Endpoint> endpoint(Instance instance, String name) {
+        return name.isEmpty()
+                ? Optional.of(Instances.mainEndpoint(instance))
+                : instance.getEndpointsList().stream()
+                        .filter(endpoint -> endpoint.getName().equals(name))
+                        .findFirst();
+    }
+
+    private static List<ResourceRecord> addresses(Map<String, byte[]> addresses, boolean isIpv4) {
+        return addresses.values().stream()
+                .filter(address -> (address.length == IPV4_BYTES) == isIpv4)
+                .map(address -> address(ResourceRecord.ASKED_NAME, address))
+                .toList();
+    }
+
+    static ResourceRecord address(ByteString name, byte[] address) {
+        return new ResourceRecord(
+                name, address.length == IPV4_BYTES ? RecordType.A : RecordType.AAAA, ByteString.copyFrom(address));
+    }
+
+    private static ResourceRecord server(String target, int port, int weight) {
+        ByteString priorityWeightAndPort = ByteString.copyFrom(ByteBuffer.allocate(6)
+                .putShort((short) 0)
+                .putShort((short) weight)
+                .putShort((short) port)
+                .flip());
+        return new ResourceRecord(
+                ResourceRecord.ASKED_NAME, RecordType.SRV, priorityWeightAndPort.concat(Names.encode(target)));
+    }
+}

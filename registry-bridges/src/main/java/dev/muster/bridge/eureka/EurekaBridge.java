@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.eureka;
+
+import com.google.gson.JsonObject;
+import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.BridgeRequest;
+import dev.muster.bridge.BridgeResponse;
+import dev.muster.bridge.HttpBridge;
+import dev.muster.bridge.View;
+import dev.muster.core.Rejection;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import dev.muster.v1.Reason;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Registers and lists instances for clients of Eureka. An application is a service, and each of its instances has a lease that
+ * the heartbeats renew. Thread-safe.
+ *
+ * <p>The list of changes, which Eureka offers, contains all instances. A client adds or updates each of them. If it then has more
+ * instances than the list, its hash code differs from that of the list, and the client reads the whole list.
+ */
+public final class EurekaBridge implements HttpBridge {
+    private static final String BASE = "/eureka";
+
+    private final EurekaLists lists = new EurekaLists(System::nanoTime);
+
+    @Override
+    public boolean covers(String path) {
+        return path.equals(BASE) || path.startsWith(BASE + "/");
+    }
+
+    @Override
+    public CompletableFuture<BridgeResponse> answer(BridgeRequest request) {
+        EurekaPath path = EurekaPath.of(request.path().substring(BASE.length()));
+        BridgeCaller caller = request.caller(BasicToken.of(request));
+        return switch (request.method() + " " + path.form()) {
+            case "GET apps", "GET apps/delta" -> list(request, caller, path);
+            case "GET apps/APP" -> CompletableFuture.completedFuture(application(request, caller, path.service()));
+            case "GET apps/APP/ID" -> CompletableFuture.completedFuture(instance(request, caller, path.instance()));
+            case "POST apps/APP" -> register(request, caller, path.service());
+            case "PUT apps/APP/ID" ->
+                new EurekaWrites(caller)
+                        .renew(path.instance(), timestamp(request))
+                        .thenApply(renewed -> BridgeResponse.empty(200));
+            case "DELETE apps/APP/ID" ->
+                new EurekaWrites(caller).cancel(path.instance()).thenApply(cancelled -> BridgeResponse.empty(200));
+            case "PUT apps/APP/ID/status" ->
+                new EurekaWrites(caller)
+                        .override(path.instance(), EurekaStatus.parse(request.parameter("value")))
+                        .thenApply(changed -> BridgeResponse.empty(200));
+            case "DELETE apps/APP/ID/status" ->
+                new EurekaWrites(caller)
+                        .endOverride(path.instance(), request.parameter("value"))
+                        .thenApply(changed -> BridgeResponse.empty(200));
+            default ->
+                throw Rejection.of(
+                        Reason.REASON_UNSUPPORTED,
+                        request.method() + " " + request.path()
+                                + " is a call of Eureka that this registry does not support (expected: apps,"
+                                + " apps/delta, apps/APP, apps/APP/ID or apps/APP/ID/status)");
+        };
+    }
+
+    private CompletableFuture<BridgeResponse> list(BridgeRequest request, BridgeCaller caller, EurekaPath path) {
+        EurekaForm form = EurekaForm.acceptedBy(request);
+        boolean compressed = request.header("accept-encoding").orElse("").contains("gzip");
+        return lists.get(caller.view(), path.namespace(), form, compressed)
+                .thenApply(body -> new BridgeResponse(
+                        200, form.contentType(), body, compressed ? Map.of("content-encoding", "gzip") : Map.of()));
+    }
+
+    private static BridgeResponse application(BridgeRequest request, BridgeCaller caller, ServiceName name) {
+        ServiceEntry service = caller.view().service(name);
+        if (service == null || service.size() == 0) {
+            throw Rejection.of(Reason.REASON_NOT_FOUND, "service " + name + " has no instances");
+        }
+        EurekaForm form = EurekaForm.acceptedBy(request);
+        return BridgeResponse.of(form.contentType(), form.application(service));
+    }
+
+    private static BridgeResponse instance(BridgeRequest request, BridgeCaller caller, InstanceName name) {
+        View view = caller.view();
+        ServiceEntry service = view.service(name.service());
+        InstanceRecord instance = service == null ? null : service.instance(name.id());
+        if (instance == null) {
+            throw Rejection.notFound(name);
+        }
+        EurekaForm form = EurekaForm.acceptedBy(request);
+        return BridgeResponse.of(form.contentType(), form.instance(instance.toInstance()));
+    }
+
+    /** Answers with 204: clients take 200 for a failure. */
+    private static CompletableFuture<BridgeResponse> register(
+            BridgeRequest request, BridgeCaller caller, ServiceName service) {
+        JsonObject posted = EurekaForm.sentBy(request).read(request.body());
+        return new EurekaWrites(caller).register(service, posted).thenApply(registered -> BridgeResponse.empty(204));
+    }
+
+    private static long timestamp(BridgeRequest request) {
+        String text = request.parameter("lastDirtyTimestamp").orElse("0");
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw Rejection.invalid("lastDirtyTimestamp", text, "milliseconds since 1970");
+        }
+    }
+}

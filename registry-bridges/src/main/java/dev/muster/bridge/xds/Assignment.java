@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.xds;
+
+import com.google.common.net.InetAddresses;
+import com.google.protobuf.ByteString;
+import dev.muster.bridge.Instances;
+import dev.muster.bridge.xds.v3.Address;
+import dev.muster.bridge.xds.v3.ClusterLoadAssignment;
+import dev.muster.bridge.xds.v3.LbEndpoint;
+import dev.muster.bridge.xds.v3.Locality;
+import dev.muster.bridge.xds.v3.LocalityLbEndpoints;
+import dev.muster.bridge.xds.v3.SocketAddress;
+import dev.muster.bridge.xds.v3.Weight;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.v1.Endpoint;
+import dev.muster.v1.Instance;
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the assignment of a service: the addresses of the instances that take requests, grouped by zone. Clients reject an assignment
+ * in which two endpoints have the same address, or one has a host name in place of an address; such instances are left out. Confined to
+ * one thread.
+ */
+final class Assignment {
+    /** An assignment of this size has 2 MB, and clients accept 4 MB. The sum of all weights is below 2^31, as clients in Java need. */
+    static final int MAX_ENDPOINTS = 32_000;
+
+    private static final String GRPC = "grpc";
+
+    private final Map<String, LocalityLbEndpoints.Builder> zones = new TreeMap<>();
+    private final Set<InetSocketAddress> addresses = new HashSet<>();
+
+    private Assignment() {}
+
+    /**
+     * Returns the encoded assignment. It is empty for a service without instances.
+     *
+     * @param name the name by which the client has asked
+     */
+    static ByteString of(String name, @Nullable ServiceEntry service) {
+        Assignment assignment = new Assignment();
+        if (service != null) {
+            assignment.addInstances(service);
+        }
+        ClusterLoadAssignment.Builder encoded =
+                ClusterLoadAssignment.newBuilder().setClusterName(name);
+        assignment.zones.values().forEach(encoded::addEndpoints);
+        return ResourceType.ASSIGNMENT.encode(encoded.build());
+    }
+
+    private void addInstances(ServiceEntry service) {
+        for (InstanceRecord record : service.unordered()) {
+            if (record.serving()) {
+                Instance instance = record.toInstance();
+                if (Instances.takesRequests(instance) && addresses.size() < MAX_ENDPOINTS) {
+                    add(instance);
+                }
+            }
+        }
+    }
+
+    private void add(Instance instance) {
+        Endpoint endpoint = endpoint(instance);
+        if (InetAddresses.isInetAddress(endpoint.getHost())
+                && addresses.add(
+                        new InetSocketAddress(InetAddresses.forString(endpoint.getHost()), endpoint.getPort()))) {
+            LocalityLbEndpoints.Builder zone = zones.computeIfAbsent(
+                    instance.getZone(),
+                    name -> LocalityLbEndpoints.newBuilder()
+                            .setLocality(Locality.newBuilder().setZone(name)));
+            zone.getLoadBalancingWeightBuilder()
+                    .setValue(zone.getLoadBalancingWeight().getValue() + instance.getWeight());
+            zone.addLbEndpoints(LbEndpoint.newBuilder()
+                    .setEndpoint(dev.muster.bridge.xds.v3.Endpoint.newBuilder()
+                            .setAddress(Address.newBuilder()
+                                    .setSocketAddress(SocketAddress.newBuilder()
+                                            .setAddress(endpoint.getHost())
+                                            .setPortValue(endpoint.getPort()))))
+                    .setLoadBalancingWeight(Weight.newBuilder().setValue(instance.getWeight())));
+        }
+    }
+
+    /** Returns the first endpoint for gRPC, or else the one that all clients get which expect only one. */
+    private static Endpoint endpoint(Instance instance) {
+        return instance.getEndpointsList().stream()
+                .filter(endpoint -> endpoint.getProtocol().equals(GRPC))
+                .findFirst()
+                .orElseGet(() -> Instances.mainEndpoint(instance));
+    }
+}

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.xds;
+
+import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.Renderer;
+import dev.muster.bridge.xds.v3.AggregatedDiscoveryServiceGrpc.AggregatedDiscoveryServiceImplBase;
+import dev.muster.bridge.xds.v3.DiscoveryRequest;
+import dev.muster.bridge.xds.v3.DiscoveryResponse;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Tells clients of xDS where the instances of services are, and sends each change. Thread-safe: all streams share one thread, which
+ * exists only while there is something to do.
+ */
+public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase implements AutoCloseable {
+    private static final int MAX_STREAMS = 10_000;
+    /** The names of all streams. A client follows each service as listener, cluster and assignment. */
+    private static final int MAX_NAMES = 500_000;
+    /** The shortest time between two rounds. Changes within it are sent together. */
+    private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** The pause after a round, as a multiple of its duration. Under many changes, rounds use a fifth of a processor. */
+    private static final int PAUSE_FACTOR = 4;
+
+    private final Supplier<BridgeCaller> callers;
+    private final Function<Throwable, Throwable> errors;
+    /** Refuses no task: a stream has at most a few in it, because it takes one request after the other. */
+    private final Renderer thread = new Renderer(Integer.MAX_VALUE);
+
+    private final AtomicBoolean roundQueued = new AtomicBoolean();
+    private volatile long nextRound = System.nanoTime();
+    private volatile boolean followed;
+    private volatile boolean accessChecked;
+
+    // The thread owns the following fields.
+    private final Set<DiscoveryStream> streams = new LinkedHashSet<>();
+    private final Resources resources = new Resources();
+    private int names;
+    private boolean closed;
+
+    /**
+     * Creates the service.
+     *
+     * @param callers returns the client of the current call; used on the thread on which gRPC starts the call
+     * @param errors converts a failure to the exception that a call ends with
+     */
+    public DiscoveryService(Supplier<BridgeCaller> callers, Function<Throwable, Throwable> errors) {
+        this.callers = callers;
+        this.errors = errors;
+    }
+
+    /** Ends the streams of clients whose credentials are not valid any more. Does not block. */
+    public void checkAccess() {
+        accessChecked = false;
+        onChange();
+    }
+
+    /** The state of the node has changed. Does not block. */
+    public void onChange() {
+        if (followed && roundQueued.compareAndSet(false, true)) {
+            long wait = nextRound - System.nanoTime();
+            if (wait <= 0) {
+                thread.execute(this::runRound);
+            } else {
+                CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, thread)
+                        .execute(this::runRound);
+            }
+        }
+    }
+
+    @Override
+    public StreamObserver<DiscoveryRequest> streamAggregatedResources(StreamObserver<DiscoveryResponse> observer) {
+        ServerCallStreamObserver<DiscoveryResponse> client = (ServerCallStreamObserver<DiscoveryResponse>) observer;
+        DiscoveryStream stream = new DiscoveryStream(callers.get(), client, resources);
+        client.disableAutoRequest();
+        client.setOnReadyHandler(() -> execute(stream, stream::update));
+        client.setOnCancelHandler(() -> thread.execute(() -> remove(stream)));
+        thread.execute(() -> add(stream));
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(DiscoveryRequest request) {
+                execute(stream, () -> take(stream, request));
+            }
+
+            @Override
+            public void onError(Throwable cancelled) {
+                // The handler for cancellations removes the stream.
+            }
+
+            @Override
+            public void onCompleted() {
+                execute(stream, () -> {
+                    remove(stream);
+                    client.onCompleted();
+                });
+            }
+        };
+    }
+
+    /** Ends all streams, so that their clients use another node. */
+    @Override
+    public void close() {
+        thread.execute(() -> {
+            closed = true;
+            List.copyOf(streams).forEach(this::end);
+        });
+    }
+
+    private void add(DiscoveryStream stream) {
+        streams.add(stream);
+        // From here on no change is missed. The first request reads the newest state.
+        followed = true;
+        if (closed) {
+            end(stream);
+        } else if (streams.size() > MAX_STREAMS) {
+            fail(stream, Rejection.limit("xDS clients of this node", MAX_STREAMS));
+        } else {
+            stream.takeNext();
+        }
+    }
+
+    private void take(DiscoveryStream stream, DiscoveryRequest request) {
+        names -= stream.names();
+        boolean hasFurtherNames;
+        try {
+            hasFurtherNames = stream.take(request);
+        } finally {
+            names += stream.names();
+        }
+        if (names > MAX_NAMES) {
+            throw Rejection.limit("names that all xDS clients of this node follow", MAX_NAMES);
+        }
+        if (hasFurtherNames) {
+            // So that the client sees what it has registered before.
+            advance();
+            stream.update();
+        }
+        stream.takeNext();
+    }
+
+    private void runRound() {
+        roundQueued.set(false);
+        long started = System.nanoTime();
+        try {
+            advance();
+        } catch (RuntimeException noState) {
+            // This node has not caught up since its start. Clients keep what they know and use another one.
+            List.copyOf(streams).forEach(stream -> fail(stream, noState));
+        }
+        long ended = System.nanoTime();
+        nextRound = ended + Math.max(WINDOW_NANOS, PAUSE_FACTOR * (ended - started));
+    }
+
+    /** Brings all clients to the newest state. */
+    private void advance() {
+        if (streams.isEmpty()) {
+            return;
+        }
+        RegistryState newest = streams.iterator().next().state();
+        if (resources.advance(newest) || !accessChecked) {
+            accessChecked = true;
+            for (DiscoveryStream stream : List.copyOf(streams)) {
+                run(stream, stream::update);
+            }
+            resources.removeUnused();
+        }
+    }
+
+    private void execute(DiscoveryStream stream, Runnable task) {
+        thread.execute(() -> run(stream, task));
+    }
+
+    /** Runs a task of a stream that has not ended. An exception ends this stream only. */
+    private void run(DiscoveryStream stream, Runnable task) {
+        if (streams.contains(stream)) {
+            try {
+                task.run();
+            } catch (RuntimeException failure) {
+                fail(stream, failure);
+            }
+        }
+    }
+
+    private void end(DiscoveryStream stream) {
+        remove(stream);
+        stream.fail(Status.UNAVAILABLE
+                .withDescription("this node stops; use another one")
+                .asRuntimeException());
+    }
+
+    private void fail(DiscoveryStream stream, RuntimeException failure) {
+        remove(stream);
+        stream.fail(errors.apply(failure));
+    }
+
+    private void remove(DiscoveryStream stream) {
+        if (streams.remove(stream)) {
+            names -= stream.names();
+        }
+        if (streams.isEmpty()) {
+            followed = false;
+            resources.clear();
+        }
+    }
+}

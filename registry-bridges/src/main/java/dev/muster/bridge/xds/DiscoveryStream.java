@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.xds;
+
+import com.google.protobuf.ByteString;
+import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.View;
+import dev.muster.bridge.xds.v3.DiscoveryRequest;
+import dev.muster.bridge.xds.v3.DiscoveryResponse;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The stream of one client. It takes the next request when the last one is done, and sends only while the client reads, so nothing
+ * queues up: a slow client receives fewer responses, each with the newest lists. Confined to one thread.
+ */
+final class DiscoveryStream {
+    private static final Logger LOG = LoggerFactory.getLogger(DiscoveryStream.class);
+
+    /** Listeners of as many names, each as long as possible, fit into a message of 4 MB. */
+    static final int MAX_NAMES = 2_000;
+
+    private static final int MAX_LOGGED_CHARS = 1_000;
+
+    private final BridgeCaller caller;
+    private final ServerCallStreamObserver<DiscoveryResponse> client;
+    private final Resources resources;
+    private final Map<ResourceType, Subscription> subscriptions = new EnumMap<>(ResourceType.class);
+    private String namespace = "";
+    private long responses;
+    private boolean hasRejected;
+
+    DiscoveryStream(BridgeCaller caller, ServerCallStreamObserver<DiscoveryResponse> client, Resources resources) {
+        this.caller = caller;
+        this.client = client;
+        this.resources = resources;
+    }
+
+    /** The newest state of the node. */
+    RegistryState state() {
+        return caller.state();
+    }
+
+    /** The number of names that the client follows. */
+    int names() {
+        return subscriptions.values().stream().mapToInt(Subscription::size).sum();
+    }
+
+    /**
+     * Processes a request: names to follow, the acknowledgement of a response, or both. Returns whether the client needs a response.
+     *
+     * @throws RuntimeException with an error of the registry if the client may not follow the names
+     */
+    boolean take(DiscoveryRequest request) {
+        if (request.hasNode()) {
+            namespace = request.getNode().getCluster();
+        }
+        if (request.hasErrorDetail() && !hasRejected) {
+            hasRejected = true;
+            LOG.warn(
+                    "an xDS client rejects a response and keeps what it had before: {}",
+                    printable(request.getErrorDetail().getMessage()));
+        }
+        if (request.getResourceNamesCount() > MAX_NAMES) {
+            throw Rejection.limit("names that an xDS client follows", MAX_NAMES);
+        }
+        ResourceType type = ResourceType.of(request.getTypeUrl());
+        if (type == null) {
+            return false;
+        }
+        Subscription subscription = subscriptions.computeIfAbsent(type, Subscription::new);
+        if (!subscription.isCurrent(request.getResponseNonce())
+                || !subscription.follow(request.getResourceNamesList())) {
+            return false;
+        }
+        // Counts as a request of the client.
+        var unused = caller.view();
+        return true;
+    }
+
+    /** Accepts the next request. */
+    void takeNext() {
+        client.request(1);
+    }
+
+    /** Sends what has changed since the last response, as far as the client reads. */
+    void update() {
+        if (client.isReady() && !subscriptions.isEmpty()) {
+            update(caller.currentView());
+        }
+    }
+
+    /** Ends the stream. */
+    void fail(Throwable error) {
+        client.onError(error);
+    }
+
+    private static String printable(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARS)).replaceAll("[^ -~]", "?");
+    }
+
+    private void update(View view) {
+        boolean hasSent = true;
+        while (hasSent) {
+            hasSent = false;
+            for (Map.Entry<ResourceType, Subscription> entry : subscriptions.entrySet()) {
+                hasSent |= client.isReady() && respond(entry.getKey(), entry.getValue(), view);
+            }
+        }
+    }
+
+    private boolean respond(ResourceType type, Subscription subscription, View view) {
+        List<ByteString> next = subscription.next(name -> resources.get(type, namespace, name, view));
+        if (next == null) {
+            return false;
+        }
+        responses++;
+        String nonce = Long.toString(responses);
+        subscription.sent(nonce);
+        client.onNext(DiscoveryResponse.newBuilder()
+                .setVersionInfo(Long.toString(resources.revision()))
+                .addAllResources(next)
+                .setTypeUrl(type.url())
+                .setNonce(nonce)
+                .build());
+        return true;
+    }
+}

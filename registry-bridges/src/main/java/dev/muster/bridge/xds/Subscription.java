@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.xds;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names of one {@link ResourceType} that a client follows, and what it has received for each. Confined to one thread.
+ *
+ * <p>A response with listeners or clusters has to contain all names, because a missing one counts as removed. These depend on the name
+ * only, so they are sent when names are added. A response with assignments contains those that have changed.
+ */
+final class Subscription {
+    /** Clients accept messages of 4 MB. */
+    private static final int MAX_RESPONSE_BYTES = 1024 * 1024;
+    /** In place of a resource that never changes. */
+    private static final ByteString RECEIVED = ByteString.copyFromUtf8("received");
+
+    private final ResourceType type;
+    private final Map<String, ByteString> received = new LinkedHashMap<>();
+    /** Identifies the last response. A client repeats it in the requests that it sends afterwards. */
+    private String nonce = "";
+
+    Subscription(ResourceType type) {
+        this.type = type;
+    }
+
+    /** Whether the client had received the last response when it sent a request with this nonce. If not, it will send another one. */
+    boolean isCurrent(String requestNonce) {
+        return requestNonce.isEmpty() || requestNonce.equals(nonce);
+    }
+
+    int size() {
+        return received.size();
+    }
+
+    /**
+     * Replaces the names, and returns whether the client needs a response: if there are further names, and if it begins without any. A
+     * name that returns after it was missing counts as a further one.
+     */
+    boolean follow(Collection<String> names) {
+        received.keySet().retainAll(names);
+        int before = received.size();
+        names.forEach(name -> received.putIfAbsent(name, ByteString.EMPTY));
+        return received.size() > before || (names.isEmpty() && nonce.isEmpty());
+    }
+
+    /**
+     * Returns the resources of the next response, and counts them as received; null if the client needs none.
+     *
+     * @param resources returns the current resource of a name
+     */
+    @Nullable
+    List<ByteString> next(Function<String, ByteString> resources) {
+        return type == ResourceType.ASSIGNMENT ? changed(resources) : all(resources);
+    }
+
+    /** The response with this nonce has been sent. */
+    void sent(String responseNonce) {
+        nonce = responseNonce;
+    }
+
+    private @Nullable List<ByteString> all(Function<String, ByteString> resources) {
+        // A client that begins without names asks for everything there is. It waits for an answer, although that is
+        // empty.
+        boolean unanswered = received.isEmpty() ? nonce.isEmpty() : received.containsValue(ByteString.EMPTY);
+        if (!unanswered) {
+            return null;
+        }
+        List<ByteString> all = new ArrayList<>(received.size());
+        for (Map.Entry<String, ByteString> entry : received.entrySet()) {
+            all.add(resources.apply(entry.getKey()));
+            entry.setValue(RECEIVED);
+        }
+        return all;
+    }
+
+    private @Nullable List<ByteString> changed(Function<String, ByteString> resources) {
+        List<ByteString> changed = new ArrayList<>();
+        int bytes = 0;
+        for (Map.Entry<String, ByteString> entry : received.entrySet()) {
+            ByteString resource = resources.apply(entry.getKey());
+            if (!resource.equals(entry.getValue())) {
+                if (!changed.isEmpty() && bytes + resource.size() > MAX_RESPONSE_BYTES) {
+                    break;
+                }
+                bytes += resource.size();
+                changed.add(resource);
+                entry.setValue(resource);
+            }
+        }
+        return changed.isEmpty() ? null : changed;
+    }
+}

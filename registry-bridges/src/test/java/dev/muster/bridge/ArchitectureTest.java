@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+
+@AnalyzeClasses(packages = "dev.muster.bridge", importOptions = ImportOption.DoNotIncludeTests.class)
+final class ArchitectureTest {
+    @ArchTest
+    static final ArchRule bridgesDoNotKnowEachOther =
+            slices().matching("dev.muster.bridge.(*)..").should().notDependOnEachOther();
+
+    @ArchTest
+    static final ArchRule packagesHaveNoCycles =
+            slices().matching("dev.muster.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule bridgesDoNotKnowTheNode =
+            noClasses().should().dependOnClassesThat().resideInAPackage("dev.muster.server..");
+
+    @ArchTest
+    static final ArchRule onlyDnsUsesNetty = noClasses()
+            .that()
+            .resideOutsideOfPackage("dev.muster.bridge.dns..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.netty..");
+}

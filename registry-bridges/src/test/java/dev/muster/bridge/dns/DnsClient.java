@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.dns;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.handler.codec.dns.DatagramDnsResponseDecoder;
+import io.netty.handler.codec.dns.DefaultDnsRecordDecoder;
+import io.netty.handler.codec.dns.DnsRawRecord;
+import io.netty.handler.codec.dns.DnsResponse;
+import io.netty.handler.codec.dns.DnsSection;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Sends queries to a name server, and decodes the responses with another implementation. */
+final class DnsClient {
+    private static final int TIMEOUT_MILLIS = 10_000;
+
+    private final SocketAddress server;
+
+    DnsClient(int port) {
+        this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+
+    /** A decoded response. Records are written as "TYPE data". */
+    record Answer(
+            ByteString bytes, int flags, int code, List<String> answers, List<String> authority, List<String> more) {}
+
+    /** Returns a query. Without a payload size it has no OPT record. */
+    static byte[] query(String name, int type, int flags, int payload) {
+        ByteBuffer out = ByteBuffer.allocate(512)
+                .putShort((short) 4711)
+                .putShort((short) flags)
+                .putShort((short) 1)
+                .putInt(0)
+                .putShort((short) (payload > 0 ? 1 : 0));
+        out.put(Names.encode(name).toByteArray()).putShort((short) type).putShort((short) 1);
+        if (payload > 0) {
+            out.put((byte) 0)
+                    .putShort((short) RecordType.OPT)
+                    .putShort((short) payload)
+                    .putInt(0)
+                    .putShort((short) 0);
+        }
+        return Arrays.copyOf(out.array(), out.position());
+    }
+
+    Answer ask(String name, int type) throws IOException {
+        return udp(query(name, type, 0, 0));
+    }
+
+    Answer udp(byte[] query) throws IOException {
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.connect(server);
+            socket.send(new java.net.DatagramPacket(query, query.length));
+            java.net.DatagramPacket received = new java.net.DatagramPacket(new byte[65_535], 65_535);
+            socket.receive(received);
+            return decode(Arrays.copyOf(received.getData(), received.getLength()));
+        }
+    }
+
+    /** Sends several queries at once over one connection. */
+    List<Answer> tcp(byte[]... queries) throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.connect(server, TIMEOUT_MILLIS);
+            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+            for (byte[] query : queries) {
+                out.writeShort(query.length);
+                out.write(query);
+            }
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            List<Answer> answers = new ArrayList<>();
+            for (int i = 0; i < queries.length; i++) {
+                answers.add(decode(in.readNBytes(in.readUnsignedShort())));
+            }
+            return answers;
+        }
+    }
+
+    private static Answer decode(byte[] bytes) {
+        EmbeddedChannel decoder = new EmbeddedChannel(new DatagramDnsResponseDecoder());
+        InetSocketAddress anywhere = new InetSocketAddress(1);
+        decoder.writeInbound(new DatagramPacket(Unpooled.wrappedBuffer(bytes), anywhere, anywhere));
+        DnsResponse response = decoder.readInbound();
+        try {
+            return new Answer(
+                    ByteString.copyFrom(bytes),
+                    Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort(2)),
+                    response.code().intValue(),
+                    records(response, DnsSection.ANSWER),
+                    records(response, DnsSection.AUTHORITY),
+                    records(response, DnsSection.ADDITIONAL));
+        } finally {
+            response.release();
+        }
+    }
+
+    private static List<String> records(DnsResponse response, DnsSection section) {
+        List<String> records = new ArrayList<>();
+        for (int i = 0; i < response.count(section); i++) {
+            records.add(
+                    response.recordAt(section, i) instanceof DnsRawRecord raw
+                            ? raw.type().name() + " " + data(raw)
+                            : "OPT");
+        }
+        return records;
+    }
+
+    private static String data(DnsRawRecord record) {
+        ByteBuf data = record.content();
+        try {
+            return switch (record.type().intValue()) {
+                case RecordType.A, RecordType.AAAA ->
+                    InetAddress.getByAddress(ByteBufUtil.getBytes(data)).getHostAddress();
+                case RecordType.SRV ->
+                    data.readUnsignedShort() + " " + data.readUnsignedShort() + " " + data.readUnsignedShort() + " "
+                            + DefaultDnsRecordDecoder.decodeName(data);
+                default -> record.name();
+            };
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

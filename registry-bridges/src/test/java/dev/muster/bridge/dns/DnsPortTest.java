@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.dns;
+
+import static dev.muster.bridge.States.endpoint;
+import static dev.muster.bridge.States.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.States;
+import dev.muster.bridge.dns.DnsClient.Answer;
+import dev.muster.core.RegistryState;
+import dev.muster.v1.Instance;
+import dev.muster.v1.InstanceKey;
+import dev.muster.v1.Status;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class DnsPortTest {
+    private static final int NO_ERROR = 0;
+    private static final int SERVER_FAILURE = 2;
+    private static final int NO_SUCH_NAME = 3;
+    private static final int REFUSED = 5;
+    private static final int TRUNCATED = 0x0200;
+
+    private volatile RegistryState state = States.of(List.of(
+            instance("orders", "o1", "10.0.0.5", 8080)
+                    .addEndpoints(endpoint("grpc", "10.0.0.5", 9090))
+                    .build(),
+            instance("orders", "o2", "fd00::6", 8080).setWeight(50).build(),
+            instance("orders", "o3", "orders-3.example", 8080).build(),
+            instance("orders", "o4", "10.0.0.7", 8080)
+                    .setStatus(Status.STATUS_DRAINING)
+                    .build(),
+            instance("orders", "o5", "10.0.0.8", 8080).setWeight(0).build(),
+            instance("idle", "i1", "10.0.0.9", 80).setStatus(Status.STATUS_DOWN).build(),
+            instance("com.example.billing", "b1", "10.0.0.1", 80).build(),
+            instance("orders", "t1", "10.0.9.1", 80)
+                    .setKey(InstanceKey.newBuilder()
+                            .setNamespace("test")
+                            .setService("orders")
+                            .setId("t1"))
+                    .build()));
+    private DnsPort port;
+    private DnsClient client;
+
+    @BeforeEach
+    void open() throws IOException {
+        port = DnsPort.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), address -> States.reader(() -> state));
+        client = new DnsClient(port.port());
+    }
+
+    @AfterEach
+    void close() {
+        port.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "orders.service.muster | 1 | A 10.0.0.5",
+                "orders.service.muster | 28 | AAAA fd00:0:0:0:0:0:0:6",
+                "orders.test.ns.muster | 1 | A 10.0.9.1",
+                "com.example.billing.service.muster | 1 | A 10.0.0.1",
+                "_com.example.billing._tcp.service.muster | 33 | SRV 0 25600 80 0a000001.addr.muster.",
+                "_grpc._tcp.orders.service.muster | 33 | SRV 0 25600 9090 0a000005.addr.muster.",
+                "_orders._tcp.test.ns.muster | 33 | SRV 0 25600 80 0a000901.addr.muster.",
+                "0a000005.addr.muster | 1 | A 10.0.0.5",
+                "fd000000000000000000000000000006.addr.muster | 28 | AAAA fd00:0:0:0:0:0:0:6",
+                "muster | 6 | SOA muster.",
+            })
+    void namesHaveTheirRecords(String name, int type, String record) throws IOException {
+        Answer answer = client.ask(name, type);
+        assertThat(answer.code()).isEqualTo(NO_ERROR);
+        assertThat(answer.answers()).containsExactly(record);
+    }
+
+    @Test
+    void serversHaveWeightsThatHaproxyDistinguishesAndTheAddressesOfTheirTargets() throws IOException {
+        for (String name : List.of("_orders._tcp.service.muster", "orders.service.muster")) {
+            Answer answer = client.ask(name, RecordType.SRV);
+            assertThat(answer.answers())
+                    .containsExactly(
+                            "SRV 0 25600 8080 0a000005.addr.muster.",
+                            "SRV 0 12800 8080 fd000000000000000000000000000006.addr.muster.",
+                            "SRV 0 25600 8080 orders-3.example.");
+            assertThat(answer.more()).containsExactly("A 10.0.0.5", "AAAA fd00:0:0:0:0:0:0:6");
+        }
+    }
+
+    @Test
+    void largeWeightsKeepTheirRatio() throws IOException {
+        state = States.of(List.of(
+                instance("web", "w1", "10.0.0.1", 80).setWeight(60_000).build(),
+                instance("web", "w2", "10.0.0.2", 80).setWeight(600).build()));
+        assertThat(client.ask("web.service.muster", RecordType.SRV).answers())
+                .containsExactly("SRV 0 60000 80 0a000001.addr.muster.", "SRV 0 600 80 0a000002.addr.muster.");
+    }
+
+    /** After NXDOMAIN some clients ignore the records of another type, and resolvers drop everything below the name. */
+    @ParameterizedTest
+    @CsvSource({
+        "muster, 1",
+        "service.muster, 1",
+        "_tcp.service.muster, 1",
+        "ns.muster, 1",
+        "test.ns.muster, 1",
+        "addr.muster, 1",
+        "_tcp.orders.service.muster, 1",
+        "com.example.billing.service.muster, 28",
+        "idle.service.muster, 1",
+        "idle.service.muster, 33",
+        "_orders._tcp.service.muster, 1",
+        "_ftp._tcp.orders.service.muster, 33",
+        "0a000005.addr.muster, 28",
+        "orders.service.muster, 16",
+    })
+    void existingNamesWithoutRecordsAreNoError(String name, int type) throws IOException {
+        Answer answer = client.ask(name, type);
+        assertThat(answer.code()).isEqualTo(NO_ERROR);
+        assertThat(answer.answers()).isEmpty();
+        assertThat(answer.authority()).containsExactly("SOA muster.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "unknown.service.muster, 3",
+        "_unknown._tcp.service.muster, 3",
+        "orders.other.ns.muster, 3",
+        "0a00.addr.muster, 3",
+        "zz000005.addr.muster, 3",
+        "a.0a000005.addr.muster, 3",
+        "orders.muster, 3",
+        "a._tcp.orders.service.muster, 3",
+        "_a._b._tcp.orders.service.muster, 3",
+        "example.org, 5",
+        "., 5",
+    })
+    void unknownNamesAreMissingAndForeignOnesRefused(String name, int code) throws IOException {
+        Answer answer = client.ask(name, RecordType.A);
+        assertThat(answer.code()).isEqualTo(code);
+        assertThat(answer.authority()).hasSize(code == NO_SUCH_NAME ? 1 : 0);
+    }
+
+    @Test
+    void theAnswerRepeatsTheQuestionAndSetsOnlyItsOwnFlags() throws IOException {
+        byte[] query = DnsClient.query("ORders.SerVice.muSTER", RecordType.A, 0x0130, 0);
+        Answer answer = client.udp(query);
+        assertThat(answer.answers()).containsExactly("A 10.0.0.5");
+        assertThat(answer.flags())
+                .as("response, authoritative, recursion desired")
+                .isEqualTo(0x8500);
+        assertThat(answer.bytes().toString(StandardCharsets.ISO_8859_1))
+                .startsWith("\u0012g")
+                .contains("SerVice");
+    }
+
+    @Test
+    void aNodeWithoutAStateFailsSoThatClientsKeepTheirServers() throws IOException {
+        state = null;
+        assertThat(client.ask("orders.service.muster", RecordType.A).code()).isEqualTo(SERVER_FAILURE);
+        assertThat(client.ask("example.org", RecordType.A).code()).isEqualTo(REFUSED);
+    }
+
+    @Test
+    void withoutQueriesItsThreadDoesNotWork() throws IOException {
+        client.ask("orders.service.muster", RecordType.A);
+        Thread thread = Thread.getAllStackTraces().keySet().stream()
+                .filter(each -> each.getName().startsWith("muster-dns"))
+                .reduce((one, other) -> one.getId() > other.getId() ? one : other)
+                .orElseThrow();
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        AtomicLong nanos = new AtomicLong();
+        await("no processor time")
+                .during(Duration.ofMillis(400))
+                .atMost(Duration.ofSeconds(10))
+                .until(() -> {
+                    long now = threads.getThreadCpuTime(thread.getId());
+                    return nanos.getAndSet(now) == now;
+                });
+    }
+
+    @Test
+    void serversThatDoNotFitAreAlwaysTheSame() throws IOException {
+        state = many(500);
+        Answer small = client.ask("_big._tcp.service.muster", RecordType.SRV);
+        assertThat(small.bytes().size()).isLessThanOrEqualTo(512);
+        assertThat(small.flags() & TRUNCATED).isNotZero();
+        assertThat(small.answers()).hasSizeGreaterThanOrEqualTo(11);
+        assertThat(client.ask("_big._tcp.service.muster", RecordType.SRV).answers())
+                .isEqualTo(small.answers());
+
+        Answer larger = client.udp(DnsClient.query("_big._tcp.service.muster", RecordType.SRV, 0, 4096));
+        assertThat(larger.bytes().size()).isBetween(1_100, 1_232);
+        assertThat(larger.answers()).startsWith(small.answers().toArray(String[]::new));
+        assertThat(larger.more()).containsExactly("OPT .");
+    }
+
+    @Test
+    void addressesThatDoNotFitTakeTurns() throws IOException {
+        state = many(500);
+        Set<String> seen = new HashSet<>();
+        for (int i = 0; i < 400 && seen.size() < 500; i++) {
+            Answer answer = client.ask("big.service.muster", RecordType.A);
+            assertThat(answer.flags() & TRUNCATED).isNotZero();
+            assertThat(answer.bytes().size()).isLessThanOrEqualTo(512);
+            seen.addAll(answer.answers());
+        }
+        assertThat(seen).hasSize(500);
+    }
+
+    @Test
+    void overTcpEachAnswerIsComplete() throws IOException {
+        state = many(500);
+        byte[] servers = DnsClient.query("_big._tcp.service.muster", RecordType.SRV, 0, 0);
+        byte[] addresses = DnsClient.query("big.service.muster", RecordType.A, 0, 0);
+        List<Answer> answers = client.tcp(servers, addresses, servers);
+        assertThat(answers).extracting(answer -> answer.answers().size()).containsExactly(500, 500, 500);
+        assertThat(answers.get(0).more()).hasSize(500);
+        assertThat(answers).allMatch(answer -> (answer.flags() & TRUNCATED) == 0);
+    }
+
+    @Test
+    void anUnknownVersionOfTheExtensionIsReported() throws IOException {
+        byte[] query = DnsClient.query("orders.service.muster", RecordType.A, 0, 1_232);
+        query[query.length - 5] = 1;
+        Answer answer = client.udp(query);
+        assertThat(answer.answers()).isEmpty();
+        assertThat(answer.bytes().byteAt(answer.bytes().size() - 6))
+                .as("upper part of code 16")
+                .isEqualTo((byte) 1);
+    }
+
+    /** An answer to an answer could go on for ever. */
+    @Test
+    void garbageIsAnsweredWithAnErrorOrIgnored() {
+        BridgeCaller reader = States.reader(() -> state);
+        DnsResponder responder = new DnsResponder(address -> reader, new SplittableRandom(1));
+        Random random = new Random(42);
+        byte[] valid = DnsClient.query("_orders._tcp.service.muster", RecordType.SRV, 0, 4096);
+        for (int i = 0; i < 50_000; i++) {
+            byte[] message = valid.clone();
+            for (int change = 0; change < 1 + i % 4; change++) {
+                message[random.nextInt(message.length)] = (byte) random.nextInt();
+            }
+            Optional<byte[]> response = responder.overUdp(
+                    i % 2 == 0 ? message : java.util.Arrays.copyOf(message, random.nextInt(message.length)), "::1");
+            response.ifPresent(bytes -> assertThat(bytes.length).isBetween(12, 1_232));
+            assertThat(response.isPresent() && message[2] < 0).isFalse();
+        }
+    }
+
+    private static RegistryState many(int count) {
+        List<Instance> instances = new ArrayList<>();
+        IntStream.range(0, count)
+                .forEach(i -> instances.add(instance("big", "b" + i, "10.1." + i / 250 + "." + i % 250, 8080)
+                        .build()));
+        return States.of(instances);
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server;
+
+import dev.muster.bridge.Changes;
+import dev.muster.bridge.HttpBridge;
+import dev.muster.bridge.consul.ConsulBridge;
+import dev.muster.bridge.dns.DnsPort;
+import dev.muster.bridge.eureka.EurekaBridge;
+import dev.muster.bridge.xds.DiscoveryService;
+import dev.muster.config.HostPort;
+import dev.muster.core.RegistryState;
+import dev.muster.server.config.ServerConfig;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.replica.Statuses;
+import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.rpc.RpcServer;
+import dev.muster.server.rpc.access.LocalCaller;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The bridges that the configuration of a node asks for. The node also works without them, so a port that cannot be opened is only
+ * a warning. Thread-safe.
+ */
+final class Bridges implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Bridges.class);
+
+    private final Changes changes = new Changes();
+    private final List<HttpBridge> http;
+    private final Optional<DnsPort> dns;
+    private final Optional<DiscoveryService> xds;
+    private final List<String> warnings = new ArrayList<>();
+
+    private Bridges(ServerConfig config, RpcServer rpc, LocalClients clients) {
+        List<HttpBridge> selected = new ArrayList<>();
+        if (config.bridges().eureka()) {
+            selected.add(new EurekaBridge());
+        }
+        if (config.bridges().consul()) {
+            selected.add(new ConsulBridge(changes));
+        }
+        this.http = List.copyOf(selected);
+        this.xds = config.bridges().xds()
+                ? Optional.of(new DiscoveryService(clients::currentCaller, Statuses::of))
+                : Optional.empty();
+        xds.ifPresent(rpc::add);
+        this.dns = config.bridges().dns() ? open(config.listenDns(), clients) : Optional.empty();
+    }
+
+    /** Adds the bridges to the client port, and opens the ports that they have themselves. */
+    static Bridges open(ServerConfig config, RpcServer rpc, LocalClients clients) {
+        return new Bridges(config, rpc, clients);
+    }
+
+    private Optional<DnsPort> open(HostPort address, LocalClients clients) {
+        try {
+            DnsPort port = DnsPort.open(
+                    new InetSocketAddress(address.host(), address.port()),
+                    client -> clients.client(new LocalCaller(client, "", null, null)));
+            LOG.info("the DNS port is open at {}", address);
+            return Optional.of(port);
+        } catch (IOException e) {
+            String warning = "the DNS port " + address + " cannot be opened: " + e.getMessage()
+                    + "; end the program that uses it, or set dns to off";
+            warnings.add(warning);
+            LOG.warn(warning);
+            return Optional.empty();
+        }
+    }
+
+    /** The bridges for the HTTP port. */
+    List<HttpBridge> http() {
+        return http;
+    }
+
+    /** What an operator should know: one sentence for each port that could not be opened. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** Tells clients that wait about the changes of this replica. */
+    void follow(Replica replica) {
+        if (!http.isEmpty()) {
+            follow(replica, changes::onChange);
+        }
+        xds.ifPresent(service -> follow(replica, service::onChange));
+    }
+
+    private static void follow(Replica replica, Runnable onChange) {
+        replica.addListener(new ReplicaListener() {
+            @Override
+            public void onApplied(RegistryState state) {
+                onChange.run();
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        dns.ifPresent(DnsPort::close);
+    }
+}

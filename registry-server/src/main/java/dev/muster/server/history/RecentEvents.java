@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.history;
+
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.v1.Event;
+import dev.muster.v1.EventType;
+import dev.muster.v1.ListEventsRequest;
+import dev.muster.v1.Reason;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Finds the newest events that match a filter, in everything that the nodes retain. Such a search can read a million events,
+ * so its result is kept, and the next search with the same filter reads only the events since then. Confined to the event
+ * loop; after each page, other tasks can run.
+ */
+final class RecentEvents {
+    /** The maximum number of events that a search returns. */
+    static final int MAX_EVENTS = 5_000;
+
+    private static final int MAX_RUNNING = 64;
+    private static final int MAX_KEPT_RESULTS = 100;
+    private static final int MAX_KEPT_EVENTS = 20_000;
+    private static final int PAGE_SIZE = 1_000;
+
+    /** The events with the last data of an instance. */
+    private static final Set<EventType> REMOVALS = EnumSet.of(
+            EventType.EVENT_TYPE_INSTANCE_DEREGISTERED,
+            EventType.EVENT_TYPE_INSTANCE_EXPIRED,
+            EventType.EVENT_TYPE_INSTANCE_FENCED);
+
+    /** The events up to a sequence, the newest one first. */
+    private record Result(Epoch epoch, long newest, List<Event> events) {}
+
+    private final LocalEvents local;
+    private final EventReader reader;
+    private final Executor loop;
+    /** The result used last is at the end. */
+    private final Map<dev.muster.v1.EventFilter, Result> results = new LinkedHashMap<>();
+
+    private int running;
+
+    RecentEvents(LocalEvents local, EventReader reader, Executor loop) {
+        this.local = local;
+        this.reader = reader;
+        this.loop = loop;
+    }
+
+    /** See {@link EventHistory#newest}. */
+    CompletableFuture<List<Event>> find(dev.muster.v1.EventFilter filter) {
+        if (running == MAX_RUNNING) {
+            throw ReplicaException.of(
+                    Reason.REASON_UNAVAILABLE,
+                    "this node already runs " + MAX_RUNNING + " searches in its events; try again");
+        }
+        Result known = results.get(filter);
+        Epoch epoch = local.epoch();
+        long newest = local.newest();
+        running++;
+        return (known == null || !known.epoch().equals(epoch)
+                        ? search(filter, newest)
+                        : continued(filter, known, newest))
+                .whenCompleteAsync(
+                        (events, failure) -> {
+                            running--;
+                            results.remove(filter);
+                            if (failure == null) {
+                                results.put(filter, new Result(epoch, newest, events));
+                                removeOldest();
+                            }
+                        },
+                        loop);
+    }
+
+    private CompletableFuture<List<Event>> search(dev.muster.v1.EventFilter filter, long newest) {
+        ListEventsRequest request =
+                request(filter).setFromSequence(newest).setNewestFirst(true).build();
+        return readPages(request, newest, new ArrayList<>());
+    }
+
+    /** Adds the events since the last search. Starts over if these are not retained any more. */
+    private CompletableFuture<List<Event>> continued(dev.muster.v1.EventFilter filter, Result known, long newest) {
+        if (known.newest() == newest) {
+            return CompletableFuture.completedFuture(known.events());
+        }
+        ListEventsRequest request =
+                request(filter).setFromSequence(known.newest() + 1).build();
+        return readPages(request, newest, new ArrayList<>())
+                .thenApply(added -> {
+                    Collections.reverse(added);
+                    added.addAll(known.events());
+                    keepNewest(added, true);
+                    return added;
+                })
+                .exceptionallyComposeAsync(failure -> search(filter, newest), loop);
+    }
+
+    private static ListEventsRequest.Builder request(dev.muster.v1.EventFilter filter) {
+        return ListEventsRequest.newBuilder().setFilter(filter).setPageSize(PAGE_SIZE);
+    }
+
+    /** Reads pages until the last one, or until there are enough events. Ignores events after the newest one. */
+    private CompletableFuture<List<Event>> readPages(ListEventsRequest request, long newest, List<Event> found) {
+        return new EventPage(local, reader, request)
+                .read()
+                .thenComposeAsync(
+                        page -> {
+                            for (Event event : page.getEventsList()) {
+                                if (event.getSequence() <= newest) {
+                                    found.add(compact(event));
+                                }
+                            }
+                            keepNewest(found, request.getNewestFirst());
+                            boolean isLast = page.getNextPageToken().isEmpty()
+                                    || (request.getNewestFirst() && found.size() == MAX_EVENTS);
+                            return isLast
+                                    ? CompletableFuture.completedFuture(found)
+                                    : readPages(
+                                            request.toBuilder()
+                                                    .setPageToken(page.getNextPageToken())
+                                                    .build(),
+                                            newest,
+                                            found);
+                        },
+                        loop);
+    }
+
+    private static void keepNewest(List<Event> events, boolean newestFirst) {
+        int excess = events.size() - MAX_EVENTS;
+        if (excess > 0) {
+            int first = newestFirst ? MAX_EVENTS : 0;
+            events.subList(first, first + excess).clear();
+        }
+    }
+
+    private static Event compact(Event event) {
+        return event.hasPast() && !REMOVALS.contains(event.getType())
+                ? event.toBuilder().clearPast().build()
+                : event;
+    }
+
+    private void removeOldest() {
+        int events = results.values().stream()
+                .mapToInt(result -> result.events().size())
+                .sum();
+        Iterator<Result> oldest = results.values().iterator();
+        while (results.size() > MAX_KEPT_RESULTS || events > MAX_KEPT_EVENTS) {
+            events -= oldest.next().events().size();
+            oldest.remove();
+        }
+    }
+}

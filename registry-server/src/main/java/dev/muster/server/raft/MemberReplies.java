@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft;
+
+import dev.muster.server.replica.Peer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+
+/** What a leader learns about the other members from their replies to its log entries. Thread-safe. */
+final class MemberReplies {
+    private static final long POLL_MILLIS = 50;
+
+    private final String self;
+    private final LeadershipTracker leadership;
+    private final QuorumContact contact;
+    private final GroupAdmin admin;
+    private final ElectionTimeouts timeouts;
+
+    MemberReplies(
+            String self,
+            LeadershipTracker leadership,
+            QuorumContact contact,
+            GroupAdmin admin,
+            ElectionTimeouts timeouts) {
+        this.self = self;
+        this.leadership = leadership;
+        this.contact = contact;
+        this.admin = admin;
+        this.timeouts = timeouts;
+    }
+
+    /** All members except this node. */
+    List<Peer> others() {
+        return admin.members().stream()
+                .filter(peer -> !peer.node().equals(self))
+                .toList();
+    }
+
+    /**
+     * The number of log entries that each other member has not confirmed to this leader; 0 on other nodes.
+     *
+     * @param last the index of the last log entry
+     */
+    Map<String, Long> lag(long last) {
+        long expected = leadership.current().leads() ? last : 0;
+        return others().stream()
+                .collect(Collectors.toMap(
+                        Peer::node, peer -> Math.max(0, expected - contact.matchIndex(idOf(peer))), Math::max));
+    }
+
+    /**
+     * Returns the members that answer now, this node included. Completes when all have answered, or after the longest
+     * election timeout. Fails if this node is not the leader.
+     */
+    CompletableFuture<List<Peer>> answering() {
+        long started = System.nanoTime();
+        contact.requestConfirmations();
+        return answeringSince(started);
+    }
+
+    private CompletableFuture<List<Peer>> answeringSince(long started) {
+        if (!leadership.current().leads()) {
+            return CompletableFuture.failedFuture(leadership.notLeaderError());
+        }
+        Set<RaftPeerId> confirmed = contact.confirmedSince(started);
+        List<Peer> members = admin.members();
+        List<Peer> answering =
+                members.stream().filter(peer -> confirmed.contains(idOf(peer))).toList();
+        if (answering.size() == members.size()
+                || System.nanoTime() - started > timeouts.max().toNanos()) {
+            return CompletableFuture.completedFuture(answering);
+        }
+        return new CompletableFuture<@Nullable Void>()
+                .completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS)
+                .thenCompose(timeout -> answeringSince(started));
+    }
+
+    private static RaftPeerId idOf(Peer peer) {
+        return GroupAdmin.raftPeer(peer).getId();
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft.preflight;
+
+import dev.muster.files.DurableFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * A checksummed copy of the Ratis file with the members, which has no checksum. A flipped bit in that file may change
+ * the id of a member: the node would then not recognize its leader and never become ready. Thread-safe.
+ *
+ * <pre>
+ *   8  magic "MUSTRMEM"
+ *   4  CRC32C of the content
+ *      the content of the Ratis file
+ * </pre>
+ */
+public final class MembersCopy {
+    private static final byte[] MAGIC = "MUSTRMEM".getBytes(StandardCharsets.US_ASCII);
+    private static final int HEADER_BYTES = MAGIC.length + Integer.BYTES;
+
+    private final Path file;
+
+    public MembersCopy(Path file) {
+        this.file = file;
+    }
+
+    /** Replaces the copy durably if the file exists and differs from it. */
+    public synchronized void update(Path members) throws IOException {
+        if (!Files.exists(members)) {
+            return;
+        }
+        byte[] content = Files.readAllBytes(members);
+        if (Arrays.equals(content, read().orElse(null))) {
+            return;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length);
+        bytes.put(MAGIC).putInt(checksum(content)).put(content);
+        DurableFile.replace(file, bytes.array());
+    }
+
+    /** The copied content; empty if there is no copy or it is damaged. */
+    Optional<byte[]> read() throws IOException {
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        if (bytes.length < HEADER_BYTES || !Arrays.equals(MAGIC, Arrays.copyOf(bytes, MAGIC.length))) {
+            return Optional.empty();
+        }
+        byte[] content = Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length);
+        return ByteBuffer.wrap(bytes).getInt(MAGIC.length) == checksum(content)
+                ? Optional.of(content)
+                : Optional.empty();
+    }
+
+    private static int checksum(byte[] content) {
+        CRC32C crc = new CRC32C();
+        crc.update(content);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft.preflight;
+
+import dev.muster.files.DurableFile;
+import dev.muster.server.storage.DataFolder;
+import dev.muster.server.storage.StorageException;
+import dev.muster.server.storage.StorageException.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+
+/**
+ * Checks the two small files in which Ratis stores the votes of this node and the members of its group, before Ratis
+ * reads them. They have no checksums. The check refuses content in another form than Ratis writes, and votes that
+ * contradict the copy of {@link VoteStore}. Damaged members are restored from {@link MembersCopy} if possible.
+ * Stateless.
+ */
+public final class MetadataPreflight {
+    public static final String MEMBERS = "raft-meta.conf";
+
+    private MetadataPreflight() {}
+
+    /**
+     * Checks both files in the folder of a group. Returns the repairs, for the event log.
+     *
+     * @throws StorageException if the node must not start with these files
+     */
+    static List<String> check(DataFolder folder, Path groupFolder) throws IOException {
+        List<String> repairs = checkMembers(folder, groupFolder.resolve(MEMBERS));
+        checkVotes(folder, groupFolder.resolve(VoteStore.RATIS_FILE));
+        return repairs;
+    }
+
+    /** If Ratis cannot read the members, it starts without any and waits for ever. */
+    private static List<String> checkMembers(DataFolder folder, Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return List.of();
+        }
+        Optional<LogEntryProto> found = parseMembers(Files.readAllBytes(file));
+        byte[] copied = new MembersCopy(folder.membersCopyFile()).read().orElse(new byte[0]);
+        Optional<LogEntryProto> copy = parseMembers(copied);
+        if (copy.isEmpty() && found.isEmpty()) {
+            throw refusal(folder, Kind.UNUSABLE, file, "the file with the members is damaged");
+        }
+        if (copy.isEmpty()
+                || found.equals(copy)
+                || found.filter(now -> isNewer(now, copy.get())).isPresent()) {
+            return List.of();
+        }
+        DurableFile.replace(file, copied);
+        return List.of("raft-meta.conf was damaged and has been restored from its copy");
+    }
+
+    /**
+     * Whether these members are newer than the copy, which is possible because the copy is written afterwards. Equal
+     * members with a higher index count as damaged: Ratis would ignore every later change with a lower index.
+     */
+    private static boolean isNewer(LogEntryProto found, LogEntryProto copy) {
+        return found.getIndex() > copy.getIndex()
+                && !found.getConfigurationEntry().equals(copy.getConfigurationEntry());
+    }
+
+    /** Parses the content; empty if it is not in the form that Ratis writes. */
+    private static Optional<LogEntryProto> parseMembers(byte[] content) {
+        try {
+            return Optional.of(LogEntryProto.parseFrom(content))
+                    .filter(LogEntryProto::hasConfigurationEntry)
+                    .filter(entry -> entry.getConfigurationEntry().getPeersList().stream()
+                            .allMatch(peer -> VoteRecord.isPeer(peer.getId().toStringUtf8())));
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static void checkVotes(DataFolder folder, Path file) throws IOException {
+        Optional<VoteRecord> copied = VoteStore.readCopy(folder.voteCopyFile());
+        if (!Files.exists(file) && copied.isEmpty()) {
+            return;
+        }
+        if (!Files.exists(file) || Files.size(file) == 0) {
+            // Ratis leaves an empty file if the disk was full when it wrote a vote.
+            throw refusal(folder, Kind.VOTES_LOST, file, "the file with the votes of this node is empty or missing");
+        }
+        String damaged = "the file with the votes of this node is damaged";
+        VoteRecord found = VoteRecord.read(file).orElseThrow(() -> refusal(folder, Kind.UNUSABLE, file, damaged));
+        // Ratis writes its file before the copy is made. The file may therefore be newer, if the node was killed in
+        // between.
+        if (copied.isPresent() && found.contradicts(copied.get())) {
+            throw refusal(folder, Kind.UNUSABLE, file, damaged + ": " + found + " (it was " + copied.get() + ")");
+        }
+    }
+
+    private static StorageException refusal(DataFolder folder, Kind kind, Path file, String what) {
+        return new StorageException(kind, file + ": " + what + "; " + folder.rejoinInstructions());
+    }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc;
+
+import com.google.protobuf.Message;
+import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.View;
+import dev.muster.core.RegistryState;
+import dev.muster.server.metrics.CatchUp;
+import dev.muster.server.metrics.Probes;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.access.LocalCaller;
+import dev.muster.server.rpc.access.LocalReads;
+import dev.muster.v1.Reason;
+import io.grpc.MethodDescriptor;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Gives the clients of bridges access to this node. Thread-safe. */
+public final class LocalClients {
+    private final LocalCalls calls;
+    private final LocalReads reads;
+    private final Supplier<Optional<Replica>> replica;
+    private final CatchUp catchUp;
+
+    /** {@code replica} returns an empty value until the replica of the node has started. */
+    public LocalClients(RpcServer rpc, Supplier<Optional<Replica>> replica, Probes probes) {
+        this.calls = rpc.localCalls();
+        this.reads = rpc.localReads();
+        this.replica = replica;
+        this.catchUp = new CatchUp(probes);
+    }
+
+    /** Returns the access of a client. */
+    public BridgeCaller client(LocalCaller client) {
+        return new Client(client);
+    }
+
+    /** Returns the access of the client that has sent the current call. May be used only on the thread of a handler. */
+    public BridgeCaller currentCaller() {
+        return client(Caller.current().toLocal());
+    }
+
+    /**
+     * Returns the replica if the node has caught up since its start. From then on clients receive its state however old it is:
+     * without an answer, many programs find no service at all.
+     */
+    private Replica caughtUp() {
+        catchUp.check();
+        return replica.get()
+                .filter(started -> !started.state().clusterId().isEmpty())
+                .orElseThrow(() ->
+                        ReplicaException.of(Reason.REASON_UNAVAILABLE, "this node has no state yet; ask another one"));
+    }
+
+    private final class Client implements BridgeCaller {
+        private final LocalCaller caller;
+
+        Client(LocalCaller caller) {
+            this.caller = caller;
+        }
+
+        @Override
+        public View view() {
+            RegistryState state = state();
+            return new View(state, reads.admit(caller, state.access()));
+        }
+
+        @Override
+        public View currentView() {
+            RegistryState state = state();
+            return new View(state, reads.identify(caller, state.access()));
+        }
+
+        @Override
+        public RegistryState state() {
+            return caughtUp().state();
+        }
+
+        @Override
+        public CompletableFuture<RegistryState> stateAt(long revision) {
+            Replica started = caughtUp();
+            return started.awaitRevision(revision)
+                    .orTimeout(LocalCalls.TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                    .thenApply(reached -> started.state());
+        }
+
+        @Override
+        public <Q extends Message, R extends Message> CompletableFuture<R> call(
+                MethodDescriptor<Q, R> method, Q request) {
+            return calls.unary(method, request, caller);
+        }
+    }
+}

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.access;
+
+import com.google.protobuf.ByteString;
+import dev.muster.internal.v1.Stamp;
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.tls.NodeTls;
+import dev.muster.server.tls.PeerCertificate;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.inprocess.InProcessSocketAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The origin of a call. A node that forwards a call adds the address of the client and its own name, and passes the
+ * credentials on, so that the leader authenticates the caller itself. Thread-safe.
+ */
+public final class Caller {
+    public static final Metadata.Key<String> FORWARDED =
+            Metadata.Key.of("muster-forwarded", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> PRINCIPAL = Metadata.Key.of("muster-principal", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<byte[]> CERTIFICATE =
+            Metadata.Key.of("muster-certificate-bin", Metadata.BINARY_BYTE_MARSHALLER);
+    static final Metadata.Key<String> REQUEST_KEY =
+            Metadata.Key.of("idempotency-key", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Context.Key<Caller> KEY = Context.key("muster-caller");
+
+    private final Authenticator authenticator;
+    private final String address;
+    private final String node;
+    private final boolean forwarded;
+    private final @Nullable String authorization;
+    private final @Nullable String requestKey;
+    private final ByteString tokenHash;
+    private final String certificate;
+
+    private Caller(
+            Authenticator authenticator,
+            String address,
+            String node,
+            boolean forwarded,
+            String certificate,
+            Metadata headers) {
+        this.authenticator = authenticator;
+        this.address = address;
+        this.node = node;
+        this.forwarded = forwarded;
+        this.authorization = headers.get(Authenticator.AUTHORIZATION);
+        this.requestKey = headers.get(REQUEST_KEY);
+        this.tokenHash = Authenticator.tokenHash(headers);
+        this.certificate = certificate;
+    }
+
+    /** Returns the caller for a client of this process. */
+    static Caller of(LocalCaller client, String self, Authenticator authenticator) {
+        return new Caller(authenticator, client.address(), self, false, client.certificate(), client.toMetadata());
+    }
+
+    /** The caller of the current call. May be used only on the thread of a handler. */
+    public static Caller current() {
+        return KEY.get();
+    }
+
+    /** The IP address of the client. */
+    public String address() {
+        return address;
+    }
+
+    /** The key with which the caller may repeat the request; empty without one. */
+    public String requestKey() {
+        return requestKey == null ? "" : requestKey;
+    }
+
+    /** Whether another node forwarded the call. It is then not forwarded again. */
+    public boolean forwarded() {
+        return forwarded;
+    }
+
+    /**
+     * The authenticated principal according to the current state, so that a revocation takes effect at once; empty for a
+     * caller without credentials. Fails with UNAUTHENTICATED if the credentials are not valid.
+     */
+    public String identity() {
+        return authenticator.identify(tokenHash, certificate);
+    }
+
+    /** The time until the credential of the caller expires; empty if it does not expire. */
+    public OptionalLong credentialMillis() {
+        return authenticator.remainingMillis(tokenHash, certificate);
+    }
+
+    /** The name under which the requests of the caller are counted: its principal, or its address without valid credentials. */
+    public String account() {
+        try {
+            String identity = identity();
+            return identity.isEmpty() ? address : identity;
+        } catch (ReplicaException invalidCredentials) {
+            return address;
+        }
+    }
+
+    /** The address of the client, with its principal if it has one: {@code alice@10.0.0.5}. */
+    String describe() {
+        return describe(identity());
+    }
+
+    private String describe(String identity) {
+        return identity.isEmpty() ? address : identity + "@" + address;
+    }
+
+    /** Returns the stamp for commands of this caller. */
+    public Stamp stamp() {
+        String identity = identity();
+        return Stamp.newBuilder()
+                .setPrincipal(describe(identity))
+                .setNode(node)
+                .setIdentity(identity)
+                .build();
+    }
+
+    /** Returns the caller as a client that this node answers without a further call. */
+    public LocalCaller toLocal() {
+        return new LocalCaller(address, certificate, authorization, requestKey);
+    }
+
+    /** Returns the metadata with which the node {@code self} forwards the call. */
+    public Metadata forwardedBy(String self) {
+        Metadata metadata = toLocal().toMetadata();
+        metadata.put(FORWARDED, self);
+        return metadata;
+    }
+
+    /** Returns an interceptor that adds the caller to the context of each call. */
+    public static ServerInterceptor interceptor(String self, Authenticator authenticator, NodeTls tls) {
+        return new ServerInterceptor() {
+            @Override
+            public <ReqT, RespT> ServerCall.Listener<ReqT> interceptCall(
+                    ServerCall<ReqT, RespT> call, Metadata headers, ServerCallHandler<ReqT, RespT> next) {
+                Context context = Context.current().withValue(KEY, of(self, authenticator, tls, call, headers));
+                return Contexts.interceptCall(context, call, headers, next);
+            }
+        };
+    }
+
+    private static Caller of(
+            String self, Authenticator authenticator, NodeTls tls, ServerCall<?, ?> call, Metadata headers) {
+        SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        if (remote instanceof InProcessSocketAddress) {
+            return new Caller(authenticator, address(headers), self, false, certificate(headers), headers);
+        }
+        PeerCertificate peer = PeerCertificate.of(call);
+        String node = headers.get(FORWARDED);
+        if (node != null && headers.containsKey(PRINCIPAL) && tls.mayForward(peer)) {
+            // Only a certificate proves that the other side is a node, and may say which certificate the client has.
+            String certificate = peer.node() ? certificate(headers) : "";
+            return new Caller(authenticator, address(headers), node, true, certificate, headers);
+        }
+        String remoteAddress = remote instanceof InetSocketAddress inet && inet.getAddress() != null
+                ? inet.getAddress().getHostAddress()
+                : "unknown";
+        return new Caller(authenticator, remoteAddress, self, false, peer.name(), headers);
+    }
+
+    private static String address(Metadata headers) {
+        String address = headers.get(PRINCIPAL);
+        return address == null ? "unknown" : address;
+    }
+
+    private static String certificate(Metadata headers) {
+        byte[] certificate = headers.get(CERTIFICATE);
+        return certificate == null ? "" : new String(certificate, StandardCharsets.UTF_8);
+    }
+}

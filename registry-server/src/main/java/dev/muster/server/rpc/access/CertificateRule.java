@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.access;
+
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.Statuses;
+import dev.muster.server.tls.NodeTls;
+import dev.muster.v1.Reason;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+
+/**
+ * Protects a cluster that requires certificates but has no access rules yet. Its client port accepts no connection without a
+ * certificate. The HTTP port does, because browsers have none, so this interceptor rejects the calls. With access rules it
+ * accepts all calls: the rules decide what a caller without credentials may do. Thread-safe.
+ */
+public final class CertificateRule implements ServerInterceptor {
+    private final NodeTls tls;
+    private final Authenticator authenticator;
+
+    public CertificateRule(NodeTls tls, Authenticator authenticator) {
+        this.tls = tls;
+        this.authenticator = authenticator;
+    }
+
+    @Override
+    public <ReqT, RespT> ServerCall.Listener<ReqT> interceptCall(
+            ServerCall<ReqT, RespT> call, Metadata headers, ServerCallHandler<ReqT, RespT> next) {
+        if (!rejects(headers.containsKey(Caller.CERTIFICATE))) {
+            return next.startCall(call, headers);
+        }
+        StatusRuntimeException denied = Statuses.of(rejection());
+        call.close(denied.getStatus(), Statuses.trailers(denied));
+        return new ServerCall.Listener<>() {};
+    }
+
+    /** Whether a caller may do nothing because it has no certificate. */
+    boolean rejects(boolean hasCertificate) {
+        return tls.requiresCertificates() && !hasCertificate && authenticator.isOpen();
+    }
+
+    /** Returns the error for a caller that is rejected. */
+    ReplicaException rejection() {
+        return authenticator.knowsRules()
+                ? ReplicaException.of(
+                        Reason.REASON_UNAUTHENTICATED,
+                        "this cluster accepts only clients with a certificate; nothing was executed; present one, or ask an"
+                                + " operator to restrict the access, after which tokens are accepted")
+                : ReplicaException.of(
+                        Reason.REASON_UNAVAILABLE,
+                        "this node does not know the access rules of its cluster yet; nothing was executed; try again");
+    }
+}

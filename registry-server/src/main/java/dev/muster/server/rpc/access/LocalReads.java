@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.access;
+
+import com.google.protobuf.Message;
+import dev.muster.core.AccessGate;
+import dev.muster.core.access.AccessControl;
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.v1.ListServicesRequest;
+import java.time.Duration;
+
+/**
+ * Admits clients that are answered from the state of this node without a call. The same rules apply to them as to a caller that
+ * lists services. Thread-safe.
+ */
+public final class LocalReads {
+    private static final Message REQUEST = ListServicesRequest.getDefaultInstance();
+
+    private final String node;
+    private final Authenticator authenticator;
+    private final CertificateRule certificates;
+    private final RequestRates rates;
+    private final AccessDryRun dryRun;
+
+    public LocalReads(
+            String node,
+            Authenticator authenticator,
+            CertificateRule certificates,
+            RequestRates rates,
+            AccessDryRun dryRun) {
+        this.node = node;
+        this.authenticator = authenticator;
+        this.certificates = certificates;
+        this.rates = rates;
+        this.dryRun = dryRun;
+    }
+
+    /**
+     * Counts one request and returns the principal of the client; empty if it has no credentials. It may read at least one service.
+     *
+     * @throws RuntimeException with an error of the registry if a call of this client would be rejected
+     */
+    public String admit(LocalCaller client, AccessControl access) {
+        if (certificates.rejects(!client.certificate().isEmpty())) {
+            throw certificates.rejection();
+        }
+        Caller caller = Caller.of(client, node, authenticator);
+        String account = caller.account();
+        Duration wait = rates.tryAdd(account);
+        if (!wait.isZero()) {
+            throw new ReplicaException(rates.exceededBy(account, wait));
+        }
+        AccessGate.check(access, caller.identity(), REQUEST);
+        dryRun.check(access, caller, REQUEST);
+        return caller.identity();
+    }
+
+    /**
+     * Returns the principal of a client that was admitted before. Does not count a request.
+     *
+     * @throws RuntimeException with an error of the registry if the client may not read any service now
+     */
+    public String identify(LocalCaller client, AccessControl access) {
+        String identity = Caller.of(client, node, authenticator).identity();
+        AccessGate.check(access, identity, REQUEST);
+        return identity;
+    }
+}

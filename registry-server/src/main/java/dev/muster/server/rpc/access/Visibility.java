@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.access;
+
+import dev.muster.core.access.AccessControl;
+import dev.muster.core.access.Resource;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.keyspace.Keyspace;
+import dev.muster.v1.Event;
+import dev.muster.v1.Permission;
+
+/** Decides which parts of a list a caller may see. Uses the current rules, also for historical data. Immutable. */
+public record Visibility(AccessControl access, String identity) {
+    public boolean includes(ServiceEntry service) {
+        return access.allows(
+                identity, Permission.PERMISSION_READ, new Resource(service.namespace(), service.service()));
+    }
+
+    public boolean includes(Keyspace keyspace) {
+        return includesKeyspace(keyspace.spec().name());
+    }
+
+    /** An event about an instance or a keyspace contains data of it. All other events need the permission for events. */
+    public boolean includes(Event event) {
+        if (event.hasKey()) {
+            return access.allows(
+                    identity,
+                    Permission.PERMISSION_READ,
+                    Resource.service(
+                            event.getKey().getNamespace(), event.getKey().getService()));
+        }
+        return event.getKeyspace().isEmpty()
+                ? access.allowsAny(identity, Permission.PERMISSION_EVENTS)
+                : includesKeyspace(event.getKeyspace());
+    }
+
+    private boolean includesKeyspace(String name) {
+        return access.allows(identity, Permission.PERMISSION_NUMBERS, Resource.keyspace(name));
+    }
+}

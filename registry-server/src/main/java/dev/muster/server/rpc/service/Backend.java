@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import dev.muster.server.backup.EntryTail;
+import dev.muster.server.history.EventHistory;
+import dev.muster.server.lease.KeepAlives;
+import dev.muster.server.membership.FeatureLevelUpgrade;
+import dev.muster.server.membership.MemberChanges;
+import dev.muster.server.replica.Freshness;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.watch.WatchHub;
+import java.util.function.Consumer;
+
+/**
+ * The components of a node that the services of the client port use.
+ *
+ * @param reports appends a text to the log of the node and to the event log
+ */
+public record Backend(
+        Replica replica,
+        Freshness freshness,
+        KeepAlives keepAlives,
+        WatchHub watches,
+        EventHistory events,
+        EntryTail entries,
+        MemberChanges members,
+        FeatureLevelUpgrade upgrade,
+        Consumer<String> reports) {}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import dev.muster.core.Limits;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import dev.muster.server.rpc.access.Visibility;
+import dev.muster.v1.Header;
+import dev.muster.v1.Instance;
+import dev.muster.v1.ListInstancesRequest;
+import dev.muster.v1.ListInstancesResponse;
+
+/**
+ * Collects a page of instances of all services. It ends when it is full, or after a maximum number of examined instances, so
+ * that a search for a host does not occupy a thread for long. Confined to one thread.
+ */
+final class InstancePages {
+    /** The maximum number of instances that are compared with the host for one page. */
+    static final int MAX_EXAMINED = 10_000;
+
+    private final ListInstancesRequest request;
+    private final int size;
+    private final ListInstancesResponse.Builder page;
+    private InstanceName last;
+    private int examined;
+    private int bytes;
+
+    private InstancePages(ListInstancesRequest request, Header header) {
+        this.request = request;
+        this.size = request.getPageSize() == 0 ? Limits.DEFAULT_PAGE_SIZE : request.getPageSize();
+        this.page = ListInstancesResponse.newBuilder().setHeader(header);
+        this.last = start(request);
+    }
+
+    /** Returns the instance after which the page starts. Throws a {@link Rejection} if the token is invalid. */
+    static InstanceName start(ListInstancesRequest request) {
+        if (request.getPageToken().isEmpty()) {
+            return new InstanceName(new ServiceName(request.getNamespace(), ""), "");
+        }
+        String[] names = PageToken.decode(request.getPageToken(), request.getNamespace(), 3);
+        return new InstanceName(new ServiceName(names[0], names[1]), names[2]);
+    }
+
+    static ListInstancesResponse answer(
+            RegistryState state, ListInstancesRequest request, Header header, Visibility visibility) {
+        return new InstancePages(request, header).read(state, visibility);
+    }
+
+    private ListInstancesResponse read(RegistryState state, Visibility visibility) {
+        InstanceName after = last;
+        ServiceEntry begun = state.catalog().service(after.service());
+        boolean isFull = begun != null && visibility.includes(begun) && !add(begun, after.id());
+        for (ServiceEntry service : state.catalog()
+                .servicesAfter(after.service().namespace(), after.service().service())) {
+            boolean isWanted =
+                    request.getNamespace().isEmpty() || request.getNamespace().equals(service.namespace());
+            if (isFull || !isWanted) {
+                break;
+            }
+            isFull = visibility.includes(service) && !add(service, "");
+        }
+        return isFull
+                ? page.setNextPageToken(PageToken.of(
+                                last.service().namespace(), last.service().service(), last.id()))
+                        .build()
+                : page.build();
+    }
+
+    /** Adds the instances of a service whose id is higher. Returns whether the page has room for all. */
+    private boolean add(ServiceEntry service, String afterId) {
+        for (InstanceRecord instance : service.instances()) {
+            if (instance.id().compareTo(afterId) <= 0) {
+                continue;
+            }
+            if (page.getInstancesCount() == size || bytes > Limits.MAX_FRAME_BYTES || examined == MAX_EXAMINED) {
+                return false;
+            }
+            examined++;
+            Instance found = instance.toInstance();
+            if (isAtHost(found)) {
+                page.addInstances(found);
+                bytes += instance.size();
+            }
+            last = instance.key();
+        }
+        return true;
+    }
+
+    private boolean isAtHost(Instance instance) {
+        return request.getHost().isEmpty()
+                || instance.getEndpointsList().stream()
+                        .anyMatch(endpoint -> endpoint.getHost().equalsIgnoreCase(request.getHost()));
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import dev.muster.internal.v1.Command;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.v1.CreateKeyspaceRequest;
+import dev.muster.v1.CreateKeyspaceResponse;
+import dev.muster.v1.KeyspacesGrpc;
+import dev.muster.v1.LedgerRequest;
+import dev.muster.v1.LedgerResponse;
+import dev.muster.v1.ListKeyspacesRequest;
+import dev.muster.v1.ListKeyspacesResponse;
+import dev.muster.v1.NextKeySetRequest;
+import dev.muster.v1.NextKeySetResponse;
+import dev.muster.v1.Request;
+import dev.muster.v1.Result;
+import dev.muster.v1.ResumeKeyspaceRequest;
+import dev.muster.v1.ResumeKeyspaceResponse;
+import dev.muster.v1.ReturnKeysRequest;
+import dev.muster.v1.ReturnKeysResponse;
+import io.grpc.stub.StreamObserver;
+
+/** Keyspaces outside sessions. Thread-safe. */
+public final class KeyspaceService extends KeyspacesGrpc.KeyspacesImplBase {
+    private final Reads reads;
+    private final Writes writes;
+    private final Unary unary;
+
+    public KeyspaceService(Reads reads, Writes writes, Unary unary) {
+        this.reads = reads;
+        this.writes = writes;
+        this.unary = unary;
+    }
+
+    @Override
+    public void create(CreateKeyspaceRequest request, StreamObserver<CreateKeyspaceResponse> observer) {
+        writes.execute(observer, Request.newBuilder().setCreateKeyspace(request), Result::getCreateKeyspace);
+    }
+
+    @Override
+    public void nextKeySet(NextKeySetRequest request, StreamObserver<NextKeySetResponse> observer) {
+        writes.execute(observer, Request.newBuilder().setNextKeySet(request), Result::getNextKeySet);
+    }
+
+    @Override
+    public void return_(ReturnKeysRequest request, StreamObserver<ReturnKeysResponse> observer) {
+        writes.execute(observer, Request.newBuilder().setReturnKeys(request), Result::getReturnKeys);
+    }
+
+    /** The only write that sessions do not offer. */
+    @Override
+    public void resume(ResumeKeyspaceRequest request, StreamObserver<ResumeKeyspaceResponse> observer) {
+        writes.execute(
+                observer,
+                rules -> rules.keyspaces().resume(request),
+                Command.newBuilder().setResumeKeyspace(request),
+                Result::getResumeKeyspace);
+    }
+
+    @Override
+    public void list(ListKeyspacesRequest request, StreamObserver<ListKeyspacesResponse> observer) {
+        unary.read(observer, () -> reads.keyspaces(request, Caller.current()));
+    }
+
+    @Override
+    public void ledger(LedgerRequest request, StreamObserver<LedgerResponse> observer) {
+        unary.read(observer, () -> reads.ledger(request, Caller.current()));
+    }
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import dev.muster.core.AccessGate;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import dev.muster.core.Validation;
+import dev.muster.server.history.EventHistory;
+import dev.muster.server.replica.Freshness;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.access.Visibility;
+import dev.muster.v1.ExplainResponse;
+import dev.muster.v1.Header;
+import dev.muster.v1.LedgerRequest;
+import dev.muster.v1.LedgerResponse;
+import dev.muster.v1.ListInstancesRequest;
+import dev.muster.v1.ListInstancesResponse;
+import dev.muster.v1.ListKeyspacesRequest;
+import dev.muster.v1.ListKeyspacesResponse;
+import dev.muster.v1.ListServicesRequest;
+import dev.muster.v1.ListServicesResponse;
+import dev.muster.v1.LookupRequest;
+import dev.muster.v1.LookupResponse;
+import dev.muster.v1.Moment;
+import dev.muster.v1.ReadOptions;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Executes reads on the state of this node, as soon as the state is as fresh as the request demands. The caller limits the
+ * wait. Thread-safe; no method blocks.
+ */
+public final class Reads {
+    private final Replica replica;
+    private final Freshness freshness;
+    private final EventHistory history;
+    private final Lookups lookups = new Lookups();
+
+    public Reads(Replica replica, Freshness freshness, EventHistory history) {
+        this.replica = replica;
+        this.freshness = freshness;
+        this.history = history;
+    }
+
+    /** The rules of the active feature level. */
+    public Validation rules() {
+        return replica.rules();
+    }
+
+    CompletableFuture<LookupResponse> lookup(LookupRequest request, Caller caller) {
+        replica.rules().lookup(request);
+        return request.hasAt()
+                ? past(request.getAt(), request.getRead()).thenApply(then -> {
+                    AccessGate.check(replica.state().access(), caller.identity(), request);
+                    return new Lookups().answer(then, request, then.header(age(request.getRead())));
+                })
+                : admit(request.getRead()).thenApply(nothing -> answer(request, caller));
+    }
+
+    CompletableFuture<ExplainResponse> explain(LookupRequest request, Caller caller) {
+        replica.rules().lookup(request);
+        return admit(request.getRead()).thenCompose(nothing -> {
+            long age = age(request.getRead());
+            CompletableFuture<RegistryState> read = request.hasAt()
+                    ? history.stateAt(request.getAt())
+                    : CompletableFuture.completedFuture(replica.state());
+            return read.thenCompose(state -> {
+                AccessGate.check(replica.state().access(), caller.identity(), request);
+                return new Explainer(history, state, request, visibility(caller))
+                        .explain()
+                        .thenApply(instances -> ExplainResponse.newBuilder()
+                                .setHeader(state.header(age))
+                                .addAllInstances(instances)
+                                .build());
+            });
+        });
+    }
+
+    CompletableFuture<ListServicesResponse> list(ListServicesRequest request, Caller caller) {
+        replica.rules().listServices(request);
+        ServicePages.start(request);
+        return request.hasAt()
+                ? past(request.getAt(), request.getRead())
+                        .thenApply(then -> ServicePages.answer(
+                                then, request, then.header(age(request.getRead())), visibility(caller)))
+                : admit(request.getRead()).thenApply(nothing -> answer(request, caller));
+    }
+
+    CompletableFuture<ListInstancesResponse> instances(ListInstancesRequest request, Caller caller) {
+        Validation.listInstances(request);
+        InstancePages.start(request);
+        return admit(request.getRead()).thenApply(nothing -> {
+            long age = age(request.getRead());
+            RegistryState state = replica.state();
+            return InstancePages.answer(state, request, state.header(age), visibility(caller));
+        });
+    }
+
+    private CompletableFuture<RegistryState> past(Moment at, ReadOptions read) {
+        return admit(read).thenCompose(nothing -> history.stateAt(at));
+    }
+
+    CompletableFuture<ListKeyspacesResponse> keyspaces(ListKeyspacesRequest request, Caller caller) {
+        Validation.read(request.getRead());
+        return admit(request.getRead()).thenApply(nothing -> {
+            long age = age(request.getRead());
+            RegistryState state = replica.state();
+            return LedgerPages.list(state, state.header(age), visibility(caller));
+        });
+    }
+
+    CompletableFuture<LedgerResponse> ledger(LedgerRequest request, Caller caller) {
+        replica.rules().keyspaces().ledger(request);
+        return admit(request.getRead()).thenApply(nothing -> {
+            long age = age(request.getRead());
+            RegistryState state = replica.state();
+            AccessGate.check(state.access(), caller.identity(), request);
+            return LedgerPages.page(state, request, state.header(age));
+        });
+    }
+
+    /** Completes when the state is fresh enough. The answer may be created at any time after that. */
+    public CompletableFuture<Void> admit(ReadOptions read) {
+        CompletableFuture<Void> fresh = switch (read.getConsistency()) {
+            case CONSISTENCY_UNSPECIFIED, CONSISTENCY_LINEARIZABLE -> freshness.linearize();
+            case CONSISTENCY_BOUNDED -> freshness.within(read.getMaxAgeMillis());
+            case CONSISTENCY_LOCAL -> CompletableFuture.completedFuture(null);
+            case UNRECOGNIZED ->
+                throw Rejection.invalid("read.consistency", read.getConsistencyValue(), "a known consistency");
+        };
+        long timeout = Unary.nanosLeft();
+        long revision = read.getMinRevision();
+        return revision == 0 || replica.state().revision() >= revision
+                ? fresh
+                : fresh.thenCompose(
+                        nothing -> replica.awaitRevision(revision).orTimeout(timeout, TimeUnit.NANOSECONDS));
+    }
+
+    /** Answers from the current state. Checks the permission in the same state, so that a revocation takes effect. */
+    public LookupResponse answer(LookupRequest request, Caller caller) {
+        long age = age(request.getRead());
+        RegistryState state = replica.state();
+        AccessGate.check(state.access(), caller.identity(), request);
+        return lookups.answer(state, request, state.header(age));
+    }
+
+    public ListServicesResponse answer(ListServicesRequest request, Caller caller) {
+        long age = age(request.getRead());
+        RegistryState state = replica.state();
+        return ServicePages.answer(state, request, state.header(age), visibility(caller));
+    }
+
+    Visibility visibility(Caller caller) {
+        return new Visibility(replica.state().access(), caller.identity());
+    }
+
+    /** Returns the header for an answer that is created after the wait. */
+    Header header(ReadOptions read) {
+        long age = age(read);
+        return replica.state().header(age);
+    }
+
+    /** Must be called before the state is read: a state that is read later is at least as fresh. */
+    private long age(ReadOptions read) {
+        return switch (read.getConsistency()) {
+            case CONSISTENCY_UNSPECIFIED, CONSISTENCY_LINEARIZABLE -> 0;
+            case CONSISTENCY_BOUNDED, CONSISTENCY_LOCAL, UNRECOGNIZED -> freshness.ageMillis();
+        };
+    }
+}

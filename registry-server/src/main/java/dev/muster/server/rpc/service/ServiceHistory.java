@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.v1.Event;
+import dev.muster.v1.EventType;
+import dev.muster.v1.Explanation;
+import dev.muster.v1.ExplanationReason;
+import dev.muster.v1.Instance;
+import dev.muster.v1.Status;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Concludes from events why a lookup returns instances or omits them. Immutable. */
+final class ServiceHistory {
+    /** A keeper knows more about these instances than the registry. */
+    private static final Set<ExplanationReason> ENDED = EnumSet.of(
+            ExplanationReason.EXPLANATION_REASON_DEREGISTERED,
+            ExplanationReason.EXPLANATION_REASON_EXPIRED,
+            ExplanationReason.EXPLANATION_REASON_LOST,
+            ExplanationReason.EXPLANATION_REASON_NEVER_REGISTERED);
+
+    /** What an event says that a keeper appends about an instance. */
+    private record KeeperReport(ExplanationReason reason, String text) {}
+
+    private static final Map<String, KeeperReport> KEEPER_REPORTS = Map.of(
+            "start_microservices_stopped_outside_muster_before",
+            new KeeperReport(
+                    ExplanationReason.EXPLANATION_REASON_RESTARTING, "its process ended, and its keeper restarts it"),
+            "crash_loop_backoff",
+            new KeeperReport(
+                    ExplanationReason.EXPLANATION_REASON_CRASH_LOOP,
+                    "its process ended again, and its keeper waits before it restarts it"),
+            "gave_up",
+            new KeeperReport(
+                    ExplanationReason.EXPLANATION_REASON_GAVE_UP,
+                    "its process ended too often, and its keeper rarely restarts it"));
+
+    /** The events of each instance by incarnation, the newest incarnation and event first. */
+    private final Map<String, List<List<Event>>> incarnations = new TreeMap<>();
+    /** The newest event that a client appended about each instance. */
+    private final Map<String, Event> reports = new TreeMap<>();
+
+    private final Map<Long, Event> holds;
+    private final Map<Long, Event> lostKeepers;
+
+    /**
+     * All events are from the time before the lookup.
+     *
+     * @param events the events about instances of the service, the newest one first
+     * @param holds the newest event LEASE_HELD of each lease
+     * @param lostKeepers the events KEEPER_LOST, by lease
+     */
+    ServiceHistory(List<Event> events, Map<Long, Event> holds, Map<Long, Event> lostKeepers) {
+        Map<String, List<Event>> byId = new LinkedHashMap<>();
+        for (Event event : events) {
+            String id = event.getKey().getId();
+            if (event.getType() == EventType.EVENT_TYPE_CLIENT
+                    || event.getType() == EventType.EVENT_TYPE_CLIENT_INTERRUPTED) {
+                reports.putIfAbsent(id, event);
+            } else {
+                byId.computeIfAbsent(id, any -> new ArrayList<>()).add(event);
+            }
+        }
+        byId.forEach((id, all) -> incarnations.put(
+                id,
+                List.copyOf(all.stream()
+                        .collect(groupingBy(Event::getIncarnation, LinkedHashMap::new, toList()))
+                        .values())));
+        this.holds = holds;
+        this.lostKeepers = lostKeepers;
+    }
+
+    /**
+     * Explains the registered instances and those that occur in the events, ordered by id. If an id is given, explains only
+     * this instance, and how its older incarnations ended.
+     */
+    List<Explanation> of(List<InstanceRecord> registered, Predicate<InstanceRecord> isHeld, String id) {
+        Map<String, Explanation> all = new TreeMap<>();
+        for (InstanceRecord instance : registered) {
+            all.put(instance.id(), registered(instance.toInstance(), isHeld.test(instance)));
+        }
+        incarnations.forEach((each, events) ->
+                all.computeIfAbsent(each, missing -> removed("it", events.get(0).get(0))));
+        reports.forEach((each, report) -> all.compute(each, (same, known) -> reported(known, report)));
+        if (id.isEmpty()) {
+            return List.copyOf(all.values());
+        }
+        List<Explanation> one = new ArrayList<>();
+        one.add(all.getOrDefault(id, neverRegistered(id)));
+        incarnations.getOrDefault(id, List.of()).stream()
+                .skip(1)
+                .map(events -> events.get(0))
+                .forEach(last -> one.add(removed("incarnation " + last.getIncarnation(), last)));
+        return one;
+    }
+
+    private Explanation registered(Instance instance, boolean isHeld) {
+        boolean serves = instance.getStatus() == Status.STATUS_UP;
+        Explanation.Builder explanation = Explanation.newBuilder()
+                .setId(instance.getKey().getId())
+                .setInLookup(serves)
+                .setRegistered(true)
+                .setInstance(instance);
+        Event event;
+        if (serves && isHeld) {
+            event = holds.get(instance.getLease());
+            explanation
+                    .setReason(ExplanationReason.EXPLANATION_REASON_HELD)
+                    .setExplanation("its lease has expired, but the expiry budget keeps it listed"
+                            + (event == null ? "" : ": " + event.getCause()));
+        } else {
+            event = statusStart(instance);
+            explanation
+                    .setReason(reason(instance.getStatus()))
+                    .setExplanation((serves
+                                    ? "it is registered and serves"
+                                    : "it is registered, but its status is " + name(instance))
+                            + (event == null ? "" : " (" + event.getCause() + ", by " + actor(instance, event) + ")"));
+        }
+        if (event != null) {
+            explanation.setEvent(withoutPast(event));
+        }
+        return explanation.build();
+    }
+
+    private static String name(Instance instance) {
+        return instance.getStatus().name().replace("STATUS_", "").toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the event since which the instance has its status without interruption. */
+    private @Nullable Event statusStart(Instance instance) {
+        Event start = null;
+        for (Event event : newestIncarnation(instance.getKey().getId())) {
+            if (event.getStatus() != instance.getStatus()) {
+                break;
+            }
+            start = event;
+            if (event.getType() != EventType.EVENT_TYPE_INSTANCE_UPDATED) {
+                break;
+            }
+        }
+        return start;
+    }
+
+    private List<Event> newestIncarnation(String id) {
+        List<List<Event>> all = incarnations.getOrDefault(id, List.of());
+        return all.isEmpty() ? List.of() : all.get(0);
+    }
+
+    /** If an instance belongs to a session, an update outside of sessions comes from an operator and not from the process. */
+    private static String actor(Instance instance, Event event) {
+        boolean isOperator = event.getType() == EventType.EVENT_TYPE_INSTANCE_UPDATED
+                && event.getSession() == 0
+                && instance.getLease() != 0;
+        return (isOperator ? "an operator, " : "") + event.getActor();
+    }
+
+    /** Explains the end of an incarnation by its last event. */
+    private Explanation removed(String what, Event last) {
+        Event keeper = lostKeepers.get(last.getLease());
+        Explanation.Builder explanation = switch (last.getType()) {
+            case EVENT_TYPE_INSTANCE_FENCED ->
+                because(last, ExplanationReason.EXPLANATION_REASON_FENCED, what + " was fenced", last);
+            case EVENT_TYPE_INSTANCE_EXPIRED -> keeper == null ? expired(what, last) : lost(what, keeper, last);
+            default ->
+                because(
+                        last,
+                        ExplanationReason.EXPLANATION_REASON_DEREGISTERED,
+                        what + " was removed on request",
+                        last);
+        };
+        if (last.getPast().hasInstance()) {
+            explanation.setInstance(last.getPast().getInstance());
+        }
+        return explanation.build();
+    }
+
+    private static Explanation.Builder expired(String what, Event last) {
+        boolean withSession = last.getSession() != 0 && last.getSession() == last.getLease();
+        return withSession
+                ? because(
+                        last,
+                        ExplanationReason.EXPLANATION_REASON_LOST,
+                        what + " was lost with its process, which was killed, hangs or has no connection",
+                        last)
+                : because(last, ExplanationReason.EXPLANATION_REASON_EXPIRED, what + " expired", last);
+    }
+
+    private static Explanation.Builder lost(String what, Event keeper, Event last) {
+        String text = what + " was lost with the keeper of host "
+                + keeper.getKey().getId() + ", which was killed, hangs or has no connection; its process may still run";
+        return because(keeper, ExplanationReason.EXPLANATION_REASON_KEEPER_LOST, text, last);
+    }
+
+    /** Returns what a keeper reported about an instance that is not registered, or else what is known. */
+    private static @Nullable Explanation reported(@Nullable Explanation known, Event report) {
+        KeeperReport meaning = KEEPER_REPORTS.get(report.getKind());
+        if (meaning == null
+                || report.getType() != EventType.EVENT_TYPE_CLIENT
+                || (known != null && !ENDED.contains(known.getReason()))) {
+            return known;
+        }
+        Explanation.Builder explanation = because(report, meaning.reason(), meaning.text(), report);
+        if (known != null && known.hasInstance()) {
+            explanation.setInstance(known.getInstance());
+        }
+        return explanation.build();
+    }
+
+    private static Explanation neverRegistered(String id) {
+        return Explanation.newBuilder()
+                .setId(id)
+                .setReason(ExplanationReason.EXPLANATION_REASON_NEVER_REGISTERED)
+                .setExplanation("it was never registered, as far back as events are kept")
+                .build();
+    }
+
+    /** Explains why an instance is not registered. The detail is an event with the cause and the actor. */
+    private static Explanation.Builder because(Event event, ExplanationReason reason, String text, Event detail) {
+        return Explanation.newBuilder()
+                .setId(detail.getKey().getId())
+                .setReason(reason)
+                .setExplanation(text + ": " + detail.getCause() + ", by " + detail.getActor())
+                .setEvent(withoutPast(event));
+    }
+
+    private static Event withoutPast(Event event) {
+        return event.hasPast() ? event.toBuilder().clearPast().build() : event;
+    }
+
+    private static ExplanationReason reason(Status status) {
+        return switch (status) {
+            case STATUS_UP -> ExplanationReason.EXPLANATION_REASON_SERVING;
+            case STATUS_STARTING -> ExplanationReason.EXPLANATION_REASON_STARTING;
+            case STATUS_DRAINING -> ExplanationReason.EXPLANATION_REASON_DRAINING;
+            case STATUS_DOWN -> ExplanationReason.EXPLANATION_REASON_DOWN;
+            case STATUS_UNSPECIFIED, UNRECOGNIZED -> ExplanationReason.EXPLANATION_REASON_UNSPECIFIED;
+        };
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import dev.muster.core.Limits;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.name.ServiceName;
+import dev.muster.server.rpc.access.Visibility;
+import dev.muster.v1.Header;
+import dev.muster.v1.ListServicesRequest;
+import dev.muster.v1.ListServicesResponse;
+import dev.muster.v1.ServiceSummary;
+import java.util.Set;
+
+/**
+ * Lists services in pages. A page starts after the last name of the previous page, so a service that exists all the time
+ * appears exactly once. Stateless, thus thread-safe.
+ */
+public final class ServicePages {
+    private ServicePages() {}
+
+    /** Returns the name after which the page starts. Throws a {@link Rejection} if the token is invalid. */
+    public static ServiceName start(ListServicesRequest request) {
+        if (request.getPageToken().isEmpty()) {
+            return new ServiceName(request.getNamespace(), "");
+        }
+        String[] names = PageToken.decode(request.getPageToken(), request.getNamespace(), 2);
+        return new ServiceName(names[0], names[1]);
+    }
+
+    static ListServicesResponse answer(
+            RegistryState state, ListServicesRequest request, Header header, Visibility visibility) {
+        int size = request.getPageSize() == 0 ? Limits.DEFAULT_PAGE_SIZE : request.getPageSize();
+        boolean isFirst = request.getPageToken().isEmpty();
+        ServiceName after = start(request);
+        ListServicesResponse.Builder page = ListServicesResponse.newBuilder().setHeader(header);
+        Set<String> names = Set.copyOf(request.getNamesList());
+        int total = 0;
+        for (ServiceEntry service : state.catalog().servicesAfter(after.namespace(), after.service())) {
+            if (!request.getNamespace().isEmpty() && !request.getNamespace().equals(service.namespace())) {
+                break;
+            }
+            boolean isNamed = names.isEmpty() || names.contains(service.name().toString());
+            if (service.size() == 0
+                    || !isNamed
+                    || !isWanted(state, service, request)
+                    || !visibility.includes(service)) {
+                continue;
+            }
+            total++;
+            if (total <= size) {
+                page.addServices(summary(state, service));
+            } else if (!isFirst) {
+                break;
+            }
+        }
+        if (total > size) {
+            ServiceSummary last = page.getServices(size - 1);
+            page.setNextPageToken(PageToken.of(last.getNamespace(), last.getService()));
+        }
+        return isFirst ? page.setTotal(total).build() : page.build();
+    }
+
+    private static boolean isWanted(RegistryState state, ServiceEntry service, ListServicesRequest request) {
+        return (request.getContains().isEmpty()
+                        || service.name().toString().contains(ServiceName.lowerCase(request.getContains())))
+                && (!request.getImpaired() || service.serving() < service.size() || Lookups.held(state, service) > 0)
+                && !(request.getWithoutLocks() && isLock(service));
+    }
+
+    /** Whether clients use the service as a lock. */
+    private static boolean isLock(ServiceEntry service) {
+        return service.namespace().equals("locks") && service.size() == 1 && service.instance("holder") != null;
+    }
+
+    private static ServiceSummary summary(RegistryState state, ServiceEntry service) {
+        return ServiceSummary.newBuilder()
+                .setNamespace(service.namespace())
+                .setService(service.service())
+                .setInstances(service.size())
+                .setServing(service.serving())
+                .setHeld(Lookups.held(state, service))
+                .setRevision(service.revision())
+                .build();
+    }
+}

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import com.google.protobuf.ByteString;
+import dev.muster.core.AccessGate;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import dev.muster.core.Validation;
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.Statuses;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.watch.WatchSink;
+import dev.muster.server.watch.WatchSubscriptions;
+import dev.muster.status.ErrorStatus;
+import dev.muster.v1.Error;
+import dev.muster.v1.Reason;
+import dev.muster.v1.WatchHello;
+import dev.muster.v1.WatchHelloReply;
+import dev.muster.v1.WatchRequest;
+import dev.muster.v1.WatchResponse;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Connects a watch stream to its gRPC call. It requests the next message only when the previous one is done and the client
+ * reads, so requests never queue up.
+ */
+final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
+    /** The first lists of a stream should be based on a state that is at most this old. */
+    private static final long RECENT_MILLIS = 2_000;
+    /** After this time the client receives its lists regardless of their age. */
+    private static final long FRESHNESS_TIMEOUT_MILLIS = 200;
+
+    private final NodeInfo node;
+    private final Backend backend;
+    private final Caller caller;
+    private final ServerCallStreamObserver<ByteString> client;
+    private final Consumer<WatchCall> onEnd;
+    private final WatchSubscriptions stream;
+    private final Map<Long, WatchRequest> subscriptions = new ConcurrentHashMap<>();
+    private boolean greeted;
+
+    WatchCall(
+            NodeInfo node,
+            Backend backend,
+            Caller caller,
+            ServerCallStreamObserver<ByteString> client,
+            Consumer<WatchCall> onEnd) {
+        this.node = node;
+        this.backend = backend;
+        this.caller = caller;
+        this.client = client;
+        this.onEnd = onEnd;
+        this.stream = backend.watches().open(this);
+    }
+
+    void start() {
+        client.disableAutoRequest();
+        client.setOnReadyHandler(stream::ready);
+        client.setOnCancelHandler(this::close);
+        client.setOnCloseHandler(this::close);
+        client.request(1);
+    }
+
+    /** Ends the stream if the caller may not read one of the services any more. */
+    void checkAccess() {
+        try {
+            for (WatchRequest subscription : subscriptions.values()) {
+                AccessGate.check(backend.replica().state().access(), caller.identity(), subscription);
+            }
+        } catch (Rejection | ReplicaException denied) {
+            stream.end(Statuses.error(denied));
+        }
+    }
+
+    private void close() {
+        stream.close();
+        onEnd.accept(this);
+    }
+
+    @Override
+    public void onNext(WatchRequest request) {
+        try {
+            take(request);
+        } catch (Rejection refusal) {
+            stream.end(refusal.error());
+        }
+    }
+
+    @Override
+    public void onError(Throwable cancelled) {
+        close();
+    }
+
+    @Override
+    public void onCompleted() {
+        stream.complete();
+    }
+
+    @Override
+    public boolean isReady() {
+        return client.isReady();
+    }
+
+    @Override
+    public void send(ByteString frame) {
+        client.onNext(frame);
+    }
+
+    @Override
+    public void takeNext() {
+        client.request(1);
+    }
+
+    @Override
+    public void complete() {
+        client.onCompleted();
+    }
+
+    @Override
+    public void fail(Error error) {
+        client.onError(ErrorStatus.of(error));
+    }
+
+    private void take(WatchRequest request) {
+        boolean hello = request.getRequestCase() == WatchRequest.RequestCase.HELLO;
+        if (hello == greeted) {
+            throw Rejection.invalid("hello", hello, "in the first request, and only there");
+        }
+        switch (request.getRequestCase()) {
+            case HELLO -> greet(request.getHello());
+            case SUBSCRIBE -> {
+                subscriptions.put(request.getSubscribe().getWatch(), request);
+                stream.subscribe(request.getSubscribe());
+            }
+            case UNSUBSCRIBE -> {
+                subscriptions.remove(request.getUnsubscribe().getWatch());
+                stream.unsubscribe(request.getUnsubscribe().getWatch());
+            }
+            case REQUEST_NOT_SET -> throw Rejection.invalid("request", "", "hello, subscribe or unsubscribe");
+        }
+    }
+
+    private void greet(WatchHello hello) {
+        Validation.clientName(hello.getClientName());
+        RegistryState state = backend.replica().state();
+        if (!hello.getClusterId().isEmpty() && !hello.getClusterId().equals(state.clusterId())) {
+            throw Rejection.of(
+                    Reason.REASON_WRONG_CLUSTER, "cluster_id: another cluster than this one, " + state.clusterId());
+        }
+        greeted = true;
+        // The lists contain their age. On a node without other watches it is unknown until a read barrier has
+        // succeeded.
+        var unused = backend.freshness()
+                .within(RECENT_MILLIS)
+                .orTimeout(FRESHNESS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .whenComplete((fresh, unknownAge) -> stream.greet(hello()));
+    }
+
+    private WatchResponse hello() {
+        long age = backend.freshness().ageMillis();
+        RegistryState state = backend.replica().state();
+        return WatchResponse.newBuilder()
+                .setHello(WatchHelloReply.newBuilder()
+                        .setHeader(state.header(age))
+                        .setClusterId(state.clusterId())
+                        .setNode(node.node())
+                        .setVersion(node.version())
+                        .setFeatureLevel(state.featureLevel()))
+                .build();
+    }
+}

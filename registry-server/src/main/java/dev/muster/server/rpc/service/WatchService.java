@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import com.google.protobuf.ByteString;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.v1.WatchGrpc;
+import dev.muster.v1.WatchRequest;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Serves watch streams on any node. Thread-safe. */
+public final class WatchService implements BindableService {
+    private final NodeInfo node;
+    private final Backend backend;
+    private final Set<WatchCall> calls = ConcurrentHashMap.newKeySet();
+
+    public WatchService(NodeInfo node, Backend backend) {
+        this.node = node;
+        this.backend = backend;
+    }
+
+    /** Returns the service of the schema, but with encoded responses. */
+    @Override
+    public ServerServiceDefinition bindService() {
+        MethodDescriptor<WatchRequest, ByteString> open = WatchGrpc.getOpenMethod().toBuilder(
+                        WatchGrpc.getOpenMethod().getRequestMarshaller(), new EncodedMarshaller())
+                .build();
+        ServiceDescriptor service = ServiceDescriptor.newBuilder(WatchGrpc.SERVICE_NAME)
+                .setSchemaDescriptor(WatchGrpc.getServiceDescriptor().getSchemaDescriptor())
+                .addMethod(open)
+                .build();
+        return ServerServiceDefinition.builder(service)
+                .addMethod(open, ServerCalls.asyncBidiStreamingCall(this::open))
+                .build();
+    }
+
+    /** Ends the streams that watch a service which their caller may not read any more. */
+    public void checkAccess() {
+        calls.forEach(WatchCall::checkAccess);
+    }
+
+    private StreamObserver<WatchRequest> open(StreamObserver<ByteString> observer) {
+        WatchCall call = new WatchCall(
+                node, backend, Caller.current(), (ServerCallStreamObserver<ByteString>) observer, calls::remove);
+        calls.add(call);
+        call.start();
+        return call;
+    }
+}

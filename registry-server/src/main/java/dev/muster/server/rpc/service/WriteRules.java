@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import dev.muster.core.Limits;
+import dev.muster.core.Rejection;
+import dev.muster.core.Validation;
+import dev.muster.server.replica.Replica;
+import dev.muster.v1.Reason;
+import java.util.function.Consumer;
+
+/**
+ * Validates writes against the active feature level before they enter the log. If only a higher level allows a write, the
+ * rejection says how to raise the level. Stateless, thus thread-safe.
+ */
+public final class WriteRules {
+    private WriteRules() {}
+
+    /** Rejects an invalid write. */
+    public static void check(Replica replica, Consumer<Validation> rule) {
+        int active = replica.state().featureLevel();
+        try {
+            rule.accept(Validation.forFeatureLevel(active));
+        } catch (Rejection refusal) {
+            throw isAllowedLater(active, rule) ? needsHigherLevel(refusal, active) : refusal;
+        }
+    }
+
+    /** Whether the active feature level is the highest one that this release supports. */
+    public static boolean allowAll(Replica replica) {
+        return replica.state().featureLevel() == Limits.FEATURE_LEVEL;
+    }
+
+    /**
+     * Rejects a write of a session only if it needs a higher feature level. Any other invalid write is rejected when the log
+     * applies it, so that the rejection uses up the sequence number.
+     */
+    public static void checkLevel(Replica replica, Consumer<Validation> rule) {
+        int active = replica.state().featureLevel();
+        if (active == Limits.FEATURE_LEVEL) {
+            return;
+        }
+        try {
+            rule.accept(Validation.forFeatureLevel(active));
+        } catch (Rejection refusal) {
+            if (isAllowedLater(active, rule)) {
+                throw needsHigherLevel(refusal, active);
+            }
+        }
+    }
+
+    private static boolean isAllowedLater(int active, Consumer<Validation> rule) {
+        if (active == Limits.FEATURE_LEVEL) {
+            return false;
+        }
+        try {
+            rule.accept(Validation.forFeatureLevel(Limits.FEATURE_LEVEL));
+            return true;
+        } catch (Rejection refusal) {
+            return false;
+        }
+    }
+
+    /** Rejects a write that needs a higher feature level. */
+    static void requireLevel(Replica replica, int level, String what) {
+        int active = replica.state().featureLevel();
+        if (active < level) {
+            throw needsHigherLevel(what + " is not supported at this feature level", active);
+        }
+    }
+
+    private static Rejection needsHigherLevel(Rejection refusal, int active) {
+        return needsHigherLevel(refusal.error().getMessage(), active);
+    }
+
+    private static Rejection needsHigherLevel(String message, int active) {
+        return Rejection.of(
+                Reason.REASON_UNSUPPORTED,
+                message + "; feature level " + Limits.FEATURE_LEVEL + " allows it, but level " + active
+                        + " is active: when all nodes run the new release, use 'muster upgrade finish'");
+    }
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.session;
+
+import dev.muster.core.Rejection;
+import dev.muster.core.Validation;
+import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.Stamp;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.rpc.service.ClientWrite;
+import dev.muster.server.rpc.service.WriteRules;
+import dev.muster.server.rpc.session.SessionOpening.Opened;
+import dev.muster.v1.Request;
+
+/**
+ * Creates the commands for the writes in one frame of a session. An invalid write is not rejected here but when the log
+ * applies it: the rejection then uses up the sequence number like any other outcome. Immutable, thus thread-safe.
+ */
+final class SessionCommands {
+    private final Replica replica;
+    private final Opened session;
+    private final Stamp stamp;
+    private final long ackBelow;
+
+    /** {@code ackBelow}: the client has received the replies to all lower sequence numbers. */
+    SessionCommands(Replica replica, Opened session, Stamp stamp, long ackBelow) {
+        this.replica = replica;
+        this.session = session;
+        this.stamp = stamp;
+        this.ackBelow = ackBelow;
+    }
+
+    Command of(Request request) {
+        checkSequence(request.getSequence());
+        ClientWrite write = ClientWrite.of(request);
+        WriteRules.checkLevel(replica, write.rule());
+        return command(write, request.getSequence());
+    }
+
+    /** The command for a registration. Only valid while {@link WriteRules#allowAll}. */
+    Command of(EncodedRegistration request) {
+        checkSequence(request.sequence());
+        return command(ClientWrite.of(request.registration()), request.sequence());
+    }
+
+    private static void checkSequence(long sequence) {
+        if (sequence <= 0) {
+            throw Rejection.invalid(
+                    "sequence", Long.toUnsignedString(sequence), "1, 2, 3, ... for the writes of a session");
+        }
+    }
+
+    private Command command(ClientWrite write, long sequence) {
+        Validation.operationSize(write.operation().getSerializedSize());
+        return write.command()
+                .setStamp(stamp)
+                .setSession(session.hello().getSession())
+                .setGeneration(session.generation())
+                .setSequence(sequence)
+                .setAckBelow(ackBelow)
+                .setDigest(write.digest())
+                .build();
+    }
+}

@@ -1,0 +1,379 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.session;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.muster.core.AccessGate;
+import dev.muster.core.CommandResult;
+import dev.muster.core.Limits;
+import dev.muster.core.Rejection;
+import dev.muster.core.access.AccessControl;
+import dev.muster.encoded.v1.EncodedClientFrame;
+import dev.muster.encoded.v1.EncodedServerFrame;
+import dev.muster.internal.v1.Command;
+import dev.muster.server.replica.Leadership;
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.Statuses;
+import dev.muster.server.rpc.access.AccessDryRun;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.service.LeaseService;
+import dev.muster.server.rpc.service.Unary;
+import dev.muster.server.rpc.service.WriteRules;
+import dev.muster.server.rpc.session.SessionOpening.Opened;
+import dev.muster.server.rpc.session.SessionService.Dependencies;
+import dev.muster.v1.ClientFrame;
+import dev.muster.v1.CloseSessionRequest;
+import dev.muster.v1.Error;
+import dev.muster.v1.KeepAliveResponse;
+import dev.muster.v1.ReplacedInstance;
+import dev.muster.v1.Request;
+import dev.muster.v1.ServerHello;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One stream of a session. It accepts pipelined requests and replies in the order in which results are available. Writes
+ * enter the log in the order of their frames.
+ *
+ * <p>The number of requests in flight is bounded: beyond {@link #MAX_IN_FLIGHT} the stream accepts no frame until replies
+ * have been sent, and the answer to a read is created only when it can be sent. A client that does not read therefore uses
+ * a bounded amount of memory.
+ *
+ * <p>gRPC delivers one frame at a time. All other methods are thread-safe.
+ */
+public final class SessionHandler implements StreamObserver<ByteString> {
+    /** The maximum number of requests without a sent reply. The last accepted frame may exceed it. */
+    public static final int MAX_IN_FLIGHT = 8_192;
+
+    /** The longest pause between two frames is the lease of the session divided by this number. */
+    private static final int LEASE_SHARE = 10;
+
+    private static final OneofDescriptor CALL =
+            Request.getDescriptor().getOneofs().get(0);
+
+    /** Keeps the open streams of the node. */
+    interface Owner {
+        /** The stream has opened or resumed the session. */
+        void opened(long session, SessionHandler stream);
+
+        /** The stream has ended; {@code session} is 0 if it never opened one. */
+        void closed(long session, SessionHandler stream);
+    }
+
+    /** A command, and the correlation of the request that it executes. */
+    private record Write(long correlation, Command command) {}
+
+    private final Dependencies needs;
+    private final Caller caller;
+    private final ServerCallStreamObserver<EncodedServerFrame> client;
+    private final Owner owner;
+    private final ReplyStream replies;
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicBoolean wantsFrame = new AtomicBoolean();
+
+    private boolean greeted;
+    private volatile @Nullable Opened session;
+    private long ackBelow;
+
+    SessionHandler(
+            Dependencies needs, Caller caller, ServerCallStreamObserver<EncodedServerFrame> client, Owner owner) {
+        this.needs = needs;
+        this.caller = caller;
+        this.client = client;
+        this.owner = owner;
+        this.replies = new ReplyStream(
+                client,
+                needs.connectionThread().get(),
+                this::onSent,
+                error -> needs.denials().add(source(), error));
+    }
+
+    /** Names the session, too, so that the event log tells why it ended. */
+    private String source() {
+        Opened opened = session;
+        return caller.address()
+                + (opened == null ? "" : ", session " + opened.hello().getSession());
+    }
+
+    void start() {
+        client.disableAutoRequest();
+        client.setOnReadyHandler(replies::wake);
+        client.setOnCancelHandler(this::close);
+        client.setOnCloseHandler(this::close);
+        client.request(1);
+    }
+
+    /** Ends the stream with the address of the new leader, if it is known. */
+    void leadershipLost() {
+        Leadership now = needs.replica().leadership();
+        end(ReplicaException.notLeader(needs.replica().node(), now.leads() ? "" : now.leaderAddress())
+                .error());
+    }
+
+    /** Ends the stream if the credentials of the caller are no longer valid, or if it may not use the session any more. */
+    void checkAccess() {
+        try {
+            AccessGate.check(needs.replica().state().access(), caller.identity(), ClientFrame.getDefaultInstance());
+        } catch (Rejection | ReplicaException denied) {
+            end(Statuses.error(denied));
+        }
+    }
+
+    /** Tells the client that another process has taken over an instance of this session. */
+    void replaced(ReplacedInstance instance) {
+        replies.add(frame -> frame.addReplaced(instance));
+    }
+
+    /** Sends the available replies, then the reason, and ends the stream. */
+    void end(Error why) {
+        replies.end(why);
+    }
+
+    @Override
+    public void onNext(ByteString encoded) {
+        try {
+            EncodedClientFrame frame = parseFrame(encoded);
+            if (greeted) {
+                execute(frame);
+            } else {
+                greeted = true;
+                open(frame);
+            }
+        } catch (Rejection | ReplicaException refusal) {
+            end(Statuses.error(refusal));
+        }
+    }
+
+    @Override
+    public void onError(Throwable cancelled) {
+        close();
+    }
+
+    @Override
+    public void onCompleted() {
+        replies.finishWhenEmpty(inFlight::get);
+    }
+
+    private EncodedClientFrame parseFrame(ByteString encoded) {
+        if (encoded.size() > Limits.MAX_FRAME_BYTES) {
+            throw Rejection.invalid("frame", encoded.size() + " bytes", "at most " + Limits.MAX_FRAME_BYTES + " bytes");
+        }
+        EncodedClientFrame frame;
+        try {
+            CodedInputStream in = encoded.newCodedInput();
+            in.enableAliasing(true);
+            frame = EncodedClientFrame.parser().parseFrom(in);
+            in.checkLastTagWas(0);
+        } catch (InvalidProtocolBufferException e) {
+            throw unreadable(e);
+        }
+        if (frame.hasHello() == greeted) {
+            throw Rejection.invalid("hello", frame.hasHello(), "in the first frame, and only there");
+        }
+        return frame;
+    }
+
+    private static Rejection unreadable(InvalidProtocolBufferException why) {
+        return Rejection.invalid("frame", String.valueOf(why.getMessage()), "an encoded muster.v1.ClientFrame");
+    }
+
+    private void open(EncodedClientFrame first) {
+        if (!needs.replica().leadership().leads()) {
+            leadershipLost();
+            return;
+        }
+        var unused = new SessionOpening(needs, caller)
+                .open(first.getHello())
+                .orTimeout(Unary.DEFAULT_DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
+                .whenCompleteAsync((opened, failure) -> onOpened(first, opened, failure), needs.executor());
+    }
+
+    /** Executes the requests of the first frame. The next frame has not been requested yet, so it cannot overtake them. */
+    private void onOpened(EncodedClientFrame first, @Nullable Opened opened, @Nullable Throwable failure) {
+        if (opened == null) {
+            end(Statuses.error(failure == null ? new IllegalStateException("no session") : failure));
+            return;
+        }
+        session = opened;
+        ServerHello hello = opened.hello();
+        if (client.isCancelled()) {
+            if (first.getHello().getSession() == 0) {
+                closeUnusedSession();
+            }
+            return;
+        }
+        owner.opened(hello.getSession(), this);
+        replies.add(frame -> frame.setHello(hello));
+        try {
+            execute(first);
+        } catch (Rejection | ReplicaException refusal) {
+            end(Statuses.error(refusal));
+        }
+    }
+
+    /** Closes a new session whose client has disconnected. The client never learned its number and opens another one. */
+    private void closeUnusedSession() {
+        Request close = Request.newBuilder()
+                .setSequence(1)
+                .setCloseSession(CloseSessionRequest.getDefaultInstance())
+                .build();
+        var unused = needs.replica().submitAll(List.of(commands().of(close)));
+    }
+
+    private void execute(EncodedClientFrame frame) {
+        if (Long.compareUnsigned(frame.getAckBelow(), ackBelow) > 0) {
+            ackBelow = frame.getAckBelow();
+        }
+        SessionCommands commands = commands();
+        List<Write> writes = new ArrayList<>();
+        SessionReadBatch reads = new SessionReadBatch(needs, caller, replies);
+        boolean allAllowed = WriteRules.allowAll(needs.replica());
+        for (ByteString encoded : frame.getRequestsList()) {
+            inFlight.incrementAndGet();
+            EncodedRegistration registration = allAllowed ? EncodedRegistration.read(encoded) : null;
+            if (registration != null) {
+                long correlation = registration.correlation();
+                needs.dryRun().check(needs.replica().state().access(), caller, registration.registration());
+                orReject(correlation, () -> writes.add(new Write(correlation, commands.of(registration))));
+            } else {
+                Request request = parseRequest(encoded);
+                orReject(request.getCorrelation(), () -> add(request, commands, writes, reads));
+            }
+        }
+        submit(writes);
+        reads.answerAll();
+        if (frame.getKeepAlive() || frame.getLeasesCount() > 0) {
+            inFlight.incrementAndGet();
+            keepAlive(frame);
+        }
+        acceptNextFrame(needs.rates().add(caller.account(), writes.size()));
+    }
+
+    /**
+     * Accepts the next frame after a pause if the caller writes too much. Lookups in a session are not counted, because they
+     * cost little. The pause is short compared to the lease, because the next frame may renew it.
+     */
+    private void acceptNextFrame(Duration wait) {
+        if (wait.isZero()) {
+            acceptNextFrame();
+        } else {
+            long longest = opened().hello().getTtlMillis() / LEASE_SHARE;
+            CompletableFuture.delayedExecutor(
+                            Math.min(wait.toMillis() + 1, longest), TimeUnit.MILLISECONDS, needs.executor())
+                    .execute(this::acceptNextFrame);
+        }
+    }
+
+    private void acceptNextFrame() {
+        wantsFrame.set(true);
+        requestFrame();
+    }
+
+    private SessionCommands commands() {
+        return new SessionCommands(needs.replica(), opened(), caller.stamp(), ackBelow);
+    }
+
+    private static Request parseRequest(ByteString request) {
+        try {
+            return Request.parseFrom(request);
+        } catch (InvalidProtocolBufferException e) {
+            throw unreadable(e);
+        }
+    }
+
+    /** Sends a rejection as the reply to this request. It does not affect the other requests of the frame. */
+    private void orReject(long correlation, Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException refusal) {
+            replies.addFailure(correlation, refusal);
+        }
+    }
+
+    private void add(Request request, SessionCommands commands, List<Write> writes, SessionReadBatch reads) {
+        checkDryRun(request);
+        switch (request.getCallCase()) {
+            case LOOKUP -> reads.lookup(request);
+            case LIST_SERVICES -> reads.listServices(request);
+            case CALL_NOT_SET ->
+                throw request.getUnknownFields().asMap().isEmpty()
+                        ? Rejection.invalid("call", "", "one of the calls of a session")
+                        : needs.replica().rules().unsupported("this call");
+            default -> writes.add(new Write(request.getCorrelation(), commands.of(request)));
+        }
+    }
+
+    private void checkDryRun(Request request) {
+        AccessControl access = needs.replica().state().access();
+        FieldDescriptor call = request.getOneofFieldDescriptor(CALL);
+        if (AccessDryRun.isActive(access) && call != null) {
+            needs.dryRun().check(access, caller, (Message) request.getField(call));
+        }
+    }
+
+    private void submit(List<Write> writes) {
+        List<CompletableFuture<CommandResult>> outcomes =
+                needs.replica().submitAll(writes.stream().map(Write::command).toList());
+        for (int i = 0; i < outcomes.size(); i++) {
+            long correlation = writes.get(i).correlation();
+            var unused = outcomes.get(i).whenComplete((result, failure) -> {
+                if (result != null) {
+                    replies.add(correlation, result);
+                } else {
+                    replies.addFailure(correlation, failure == null ? new IllegalStateException("no result") : failure);
+                }
+            });
+        }
+    }
+
+    private void keepAlive(EncodedClientFrame frame) {
+        LeaseService.checkLeases(needs.replica().state(), frame.getLeasesList(), caller);
+        List<Long> leases = new ArrayList<>(frame.getLeasesList());
+        if (frame.getKeepAlive()) {
+            leases.add(opened().hello().getSession());
+        }
+        CompletableFuture<KeepAliveResponse> answer = needs.keepAlives().renew(leases);
+        replies.addInOrder(answer.whenComplete((response, failure) -> {
+            if (failure != null) {
+                end(Statuses.error(failure));
+            }
+        }));
+    }
+
+    private Opened opened() {
+        Opened opened = session;
+        if (opened == null) {
+            throw new IllegalStateException("a request before the session is open");
+        }
+        return opened;
+    }
+
+    private void onSent(int replyCount) {
+        inFlight.addAndGet(-replyCount);
+        requestFrame();
+    }
+
+    private void requestFrame() {
+        if (inFlight.get() < MAX_IN_FLIGHT && wantsFrame.compareAndSet(true, false)) {
+            client.request(1);
+        }
+    }
+
+    private void close() {
+        replies.drop();
+        Opened opened = session;
+        owner.closed(opened == null ? 0 : opened.hello().getSession(), this);
+    }
+}

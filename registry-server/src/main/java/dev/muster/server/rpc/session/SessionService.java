@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.session;
+
+import com.google.protobuf.ByteString;
+import dev.muster.core.event.EventRecord;
+import dev.muster.encoded.v1.EncodedServerFrame;
+import dev.muster.server.lease.KeepAlives;
+import dev.muster.server.replica.Leadership;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.rpc.access.AccessDryRun;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.access.DenialLog;
+import dev.muster.server.rpc.access.RequestRates;
+import dev.muster.server.rpc.service.EncodedMarshaller;
+import dev.muster.server.rpc.service.NodeInfo;
+import dev.muster.server.rpc.service.Reads;
+import dev.muster.v1.Event;
+import dev.muster.v1.EventType;
+import dev.muster.v1.ReplacedInstance;
+import dev.muster.v1.SessionsGrpc;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Serves session streams. Each carries the pipelined requests of one client process. When this node loses leadership, every
+ * stream ends with the address of the new leader. Thread-safe.
+ */
+public final class SessionService implements BindableService, ReplicaListener, AutoCloseable {
+    /**
+     * The components that a stream uses.
+     *
+     * @param executor runs tasks that wait for a result
+     * @param connectionThread returns an executor for the thread of the current connection
+     */
+    public record Dependencies(
+            NodeInfo node,
+            Replica replica,
+            Reads reads,
+            KeepAlives keepAlives,
+            Executor executor,
+            Supplier<Executor> connectionThread,
+            DenialLog denials,
+            AccessDryRun dryRun,
+            RequestRates rates) {}
+
+    private final Dependencies needs;
+    private final Set<SessionHandler> streams = ConcurrentHashMap.newKeySet();
+    private final Map<Long, SessionHandler> bySession = new ConcurrentHashMap<>();
+    private final SessionHandler.Owner owner = new SessionHandler.Owner() {
+        @Override
+        public void opened(long session, SessionHandler stream) {
+            bySession.put(session, stream);
+        }
+
+        @Override
+        public void closed(long session, SessionHandler stream) {
+            streams.remove(stream);
+            bySession.remove(session, stream);
+        }
+    };
+
+    public SessionService(Dependencies needs) {
+        this.needs = needs;
+    }
+
+    /** Returns the service of the schema, but with encoded requests and results. */
+    @Override
+    public ServerServiceDefinition bindService() {
+        MethodDescriptor<ByteString, EncodedServerFrame> open = SessionsGrpc.getOpenMethod().toBuilder(
+                        new EncodedMarshaller(), ProtoUtils.marshaller(EncodedServerFrame.getDefaultInstance()))
+                .build();
+        ServiceDescriptor service = ServiceDescriptor.newBuilder(SessionsGrpc.SERVICE_NAME)
+                .setSchemaDescriptor(SessionsGrpc.getServiceDescriptor().getSchemaDescriptor())
+                .addMethod(open)
+                .build();
+        return ServerServiceDefinition.builder(service)
+                .addMethod(open, ServerCalls.asyncBidiStreamingCall(this::open))
+                .build();
+    }
+
+    private StreamObserver<ByteString> open(StreamObserver<EncodedServerFrame> observer) {
+        SessionHandler stream = new SessionHandler(
+                needs, Caller.current(), (ServerCallStreamObserver<EncodedServerFrame>) observer, owner);
+        streams.add(stream);
+        stream.start();
+        return stream;
+    }
+
+    @Override
+    public void onLeadership(Leadership leadership) {
+        if (!leadership.leads()) {
+            needs.executor().execute(() -> streams.forEach(SessionHandler::leadershipLost));
+        }
+    }
+
+    /** Notifies a process as soon as another process has taken over one of its instances. */
+    @Override
+    public void onEvents(List<EventRecord> events) {
+        for (EventRecord event : events) {
+            if (event.hasType(EventType.EVENT_TYPE_INSTANCE_FENCED)) {
+                SessionHandler stream = bySession.get(event.session());
+                if (stream != null) {
+                    Event fenced = event.toEvent();
+                    stream.replaced(ReplacedInstance.newBuilder()
+                            .setKey(fenced.getKey())
+                            .setIncarnation(fenced.getIncarnation())
+                            .build());
+                }
+            }
+        }
+    }
+
+    /** Ends the streams of callers whose credentials are no longer valid. */
+    public void checkAccess() {
+        streams.forEach(SessionHandler::checkAccess);
+    }
+
+    /** Ends every stream, because the node stops. */
+    @Override
+    public void close() {
+        streams.forEach(stream -> stream.end(ReplicaException.nodeStops().error()));
+    }
+}

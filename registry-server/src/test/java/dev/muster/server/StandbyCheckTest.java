@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.muster.core.Limits;
+import dev.muster.internal.v1.Genesis;
+import dev.muster.internal.v1.IdentifyRequest;
+import dev.muster.internal.v1.IdentifyResponse;
+import dev.muster.internal.v1.JoinRequest;
+import dev.muster.server.config.ExitCode;
+import dev.muster.server.founding.PeerDiscovery;
+import dev.muster.server.founding.StandbySite;
+import dev.muster.server.raft.Fatal;
+import dev.muster.server.replica.Peer;
+import dev.muster.server.replica.SingleReplica;
+import dev.muster.server.storage.DataFolder;
+import dev.muster.server.storage.Identity.Phase;
+import dev.muster.server.storage.StorageException;
+import dev.muster.server.task.FakeEventLoop;
+import dev.muster.v1.Header;
+import dev.muster.v1.StatusResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class StandbyCheckTest {
+    @TempDir
+    private Path root;
+
+    private final List<String> ends = new ArrayList<>();
+    private DataFolder folder;
+    /** The epoch that the standby site serves; 0 while it does not answer. */
+    private long standbyEpoch;
+
+    @BeforeEach
+    void open() {
+        folder = DataFolder.open(root, "n1", "orders", new Random(1));
+        folder.updateIdentity("first", Phase.MEMBER, List.of());
+    }
+
+    @AfterEach
+    void close() {
+        folder.close();
+    }
+
+    @Test
+    void nodeDoesNotStartAfterTheStandbySiteHasTakenOver() {
+        check().beforeStart();
+        standbyEpoch = 1;
+        check().beforeStart();
+        standbyEpoch = 2;
+
+        assertThatThrownBy(() -> check().beforeStart())
+                .isInstanceOfSatisfying(
+                        StorageException.class,
+                        refused -> assertThat(ExitCode.of(refused.kind())).isEqualTo(ExitCode.DATA_UNUSABLE))
+                .hasMessageContainingAll(
+                        "the standby site has taken over cluster orders: node b1 at b1:7440 serves it in epoch 2",
+                        "muster recover FILE --data " + root,
+                        "empty the folder");
+    }
+
+    @Test
+    void runningNodeEndsWithinTenSeconds() {
+        FakeEventLoop loop = new FakeEventLoop();
+        Genesis genesis = Genesis.newBuilder()
+                .setClusterId("first")
+                .setEpochId(7)
+                .setEpochOrdinal(1)
+                .setFeatureLevel(Limits.FEATURE_LEVEL)
+                .setSettings(Limits.defaultSettings())
+                .build();
+        try (SingleReplica replica =
+                SingleReplica.start(new Peer("n1", "s1", "", ""), genesis, () -> 1, Runnable::run)) {
+            check().repeat(loop, replica, (cause, message, failure) -> ends.add(cause + " " + message));
+            loop.advance(Duration.ofMinutes(1));
+            assertThat(ends).isEmpty();
+
+            standbyEpoch = 2;
+            loop.advance(Duration.ofSeconds(10));
+
+            assertThat(ends)
+                    .singleElement()
+                    .asString()
+                    .startsWith(Fatal.Cause.REPLACED + " the standby site has taken");
+            assertThat(loop.failures()).isEmpty();
+        }
+    }
+
+    private StandbyCheck check() {
+        PeerDiscovery discovery = new PeerDiscovery() {
+            @Override
+            public CompletableFuture<IdentifyResponse> identify(String address, IdentifyRequest request) {
+                return CompletableFuture.completedFuture(IdentifyResponse.newBuilder()
+                        .setClusterName("orders")
+                        .addMembers(dev.muster.internal.v1.Peer.getDefaultInstance())
+                        .build());
+            }
+
+            @Override
+            public CompletableFuture<Void> join(String address, JoinRequest request) {
+                throw new UnsupportedOperationException();
+            }
+        };
+        return new StandbyCheck(
+                folder,
+                folder.identity(),
+                new StandbySite(folder.identity(), List.of("b1:7440"), discovery, address -> status()));
+    }
+
+    private CompletableFuture<StatusResponse> status() {
+        return standbyEpoch == 0
+                ? CompletableFuture.failedFuture(new IllegalStateException("connection refused"))
+                : CompletableFuture.completedFuture(StatusResponse.newBuilder()
+                        .setNode("b1")
+                        .setClusterId("second")
+                        .setHeader(Header.newBuilder().setEpochOrdinal(standbyEpoch))
+                        .build());
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node whose host name has an underscore, as Docker Compose makes them. */
+final class UnderscoreHostTest {
+    private static final String HOST = "app_muster_1";
+    private static final int HTTP_OFFSET = 2;
+
+    @TempDir
+    private Path folder;
+
+    /** Runs in a separate JVM that resolves names with a hosts file. */
+    @Test
+    void nodeServesAndReachesItself() throws Exception {
+        Files.writeString(folder.resolve("hosts"), "127.0.0.1 " + HOST + "\n");
+        int port = freePort();
+        Path log = folder.resolve("log");
+        Process node = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Main.class.getName(),
+                        "--node=n1",
+                        "--peers=n1=" + HOST + ":" + port,
+                        "--insecure=true",
+                        "--data=" + folder.resolve("data"))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            HttpRequest request = HttpRequest.newBuilder(
+                            URI.create("http://127.0.0.1:" + (port + HTTP_OFFSET) + "/v1/cluster"))
+                    .build();
+            HttpClient client = HttpClient.newHttpClient();
+            String cluster = await("the node serves")
+                    .atMost(Duration.ofSeconds(60))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> client.send(request, BodyHandlers.ofString()), answer -> answer.statusCode() == 200)
+                    .body();
+
+            assertThat(cluster)
+                    .contains("\"address\":\"" + HOST + ":" + port + "\"", "\"status\":")
+                    .doesNotContain("\"problem\"");
+            assertThat(log).content().doesNotContain("Exception", "ERROR");
+        } finally {
+            node.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Returns a port below the ephemeral range, so that no connection takes it. The three next ones are probably free. */
+    private static int freePort() {
+        while (true) {
+            int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
+            try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                return free.getLocalPort();
+            } catch (IOException used) {
+                // The next one may be free.
+            }
+        }
+    }
+}

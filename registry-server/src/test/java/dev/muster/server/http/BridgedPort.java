@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.http;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
+import dev.muster.bridge.Changes;
+import dev.muster.bridge.consul.ConsulBridge;
+import dev.muster.bridge.eureka.EurekaBridge;
+import dev.muster.core.RegistryState;
+import dev.muster.server.metrics.MetricsPage.Page;
+import dev.muster.server.metrics.Probes;
+import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.rpc.TestNode;
+import dev.muster.server.tls.NodeTls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A node whose HTTP port has all bridges. */
+final class BridgedPort implements AutoCloseable {
+    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+
+    /** Whether the node says that it is ready. */
+    volatile boolean ready = true;
+
+    private final TestNode node = TestNode.leader();
+    private final HttpPort port;
+
+    BridgedPort() throws IOException {
+        Probes probes = new Probes() {
+            @Override
+            public List<Check> live() {
+                return List.of();
+            }
+
+            @Override
+            public List<Check> ready() {
+                return List.of(new Check("cluster", ready, "as the test says"));
+            }
+        };
+        Changes changes = new Changes();
+        node.replica.addListener(new ReplicaListener() {
+            @Override
+            public void onApplied(RegistryState state) {
+                changes.onChange();
+            }
+        });
+        port = HttpPort.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                NodeTls.OFF,
+                List.of(),
+                HttpRoutes.all(
+                        node.server.localCalls(),
+                        "1.0",
+                        address -> CompletableFuture.failedFuture(new IOException("no route to " + address)),
+                        accept -> new Page("text/plain", new byte[0]),
+                        probes,
+                        new BridgeRoutes(
+                                List.of(new EurekaBridge(), new ConsulBridge(changes)),
+                                new LocalClients(node.server, () -> Optional.of(node.replica), probes))));
+    }
+
+    /** Registers an instance through the API of this registry. */
+    void register(String path, String fields) {
+        String endpoint = "{\"name\":\"http\",\"protocol\":\"http\",\"host\":\"10.0.0.9\",\"port\":80}";
+        HttpResponse<String> response =
+                send("PUT", "/v1/services/" + path, "{\"endpoints\":[" + endpoint + "]" + fields + "}");
+        if (response.statusCode() != 200) {
+            throw new IllegalArgumentException(response.body());
+        }
+    }
+
+    JsonElement json(String path, String... headers) {
+        HttpResponse<String> response = send("GET", path, "", headers);
+        if (response.statusCode() != 200) {
+            throw new IllegalStateException(path + ": " + response.statusCode() + " " + response.body());
+        }
+        return JsonParser.parseString(response.body());
+    }
+
+    int status(String method, String path, String body, String... headers) {
+        return send(method, path, body, headers).statusCode();
+    }
+
+    /** Sends a request that accepts JSON, unless the headers say otherwise. */
+    HttpResponse<String> send(String method, String path, String body, String... headers) {
+        return send(method, path, body, BodyHandlers.ofString(), headers);
+    }
+
+    /** Returns a compressed response as it arrives. */
+    HttpResponse<byte[]> compressed(String path) {
+        return send("GET", path, "", BodyHandlers.ofByteArray(), "Accept-Encoding", "gzip");
+    }
+
+    private <T> HttpResponse<T> send(
+            String method, String path, String body, HttpResponse.BodyHandler<T> handler, String... headers) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.port() + path))
+                .timeout(Duration.ofSeconds(20))
+                .setHeader("Accept", "application/json")
+                .method(method, BodyPublishers.ofString(body));
+        for (int i = 0; i < headers.length; i += 2) {
+            request.setHeader(headers[i], headers[i + 1]);
+        }
+        try {
+            return CLIENT.send(request.build(), handler);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        port.close();
+        node.close();
+    }
+}

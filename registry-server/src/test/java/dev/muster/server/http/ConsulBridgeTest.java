@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ConsulBridgeTest {
+    private static final String ORDERS = "/v1/health/service/orders";
+
+    private BridgedPort port;
+
+    @BeforeEach
+    void start() throws IOException {
+        port = new BridgedPort();
+        port.register("orders/o1", ",\"zone\":\"a\",\"metadata\":{\"tags\":\"v1, blue\",\"team\":\"red\"}");
+        port.register("orders/o2", ",\"status\":\"draining\",\"metadata\":{\"tags\":\"v2\"}");
+        port.register("web/w1", "");
+    }
+
+    @AfterEach
+    void stop() {
+        port.close();
+    }
+
+    @Test
+    void servicesHaveTheirTagsAndInstancesTheirStatus() {
+        assertThat(port.json("/v1/catalog/services")).hasToString("{\"orders\":[\"blue\",\"v1\",\"v2\"],\"web\":[]}");
+        JsonObject entry = port.json(ORDERS).getAsJsonArray().get(0).getAsJsonObject();
+        assertThat(entry.getAsJsonObject("Service"))
+                .hasToString(
+                        "{\"ID\":\"o1\",\"Service\":\"orders\",\"Tags\":[\"v1\",\"blue\"],\"Address\":\"10.0.0.9\","
+                                + "\"Port\":80,\"Meta\":{\"secure\":\"false\",\"team\":\"red\",\"weight\":\"100\",\"zone\":\"a\"},"
+                                + "\"Weights\":{\"Passing\":100,\"Warning\":1}}");
+        assertThat(port.json("/v1/health/state/critical").toString())
+                .contains("\"_service_maintenance:o2\"", "\"Service Maintenance Mode\"")
+                .doesNotContain("\"o1\"");
+        assertThat(port.json("/v1/health/state/any").getAsJsonArray()).hasSize(3);
+        assertThat(port.json("/v1/catalog/service/web").toString()).contains("\"ServicePort\":80");
+        assertThat(port.json("/v1/agent/self").toString()).contains("\"Datacenter\":\"dc1\"");
+        assertThat(port.json("/v1/status/leader").getAsString()).isEqualTo("127.0.0.1:1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', 2",
+        "passing, 1",
+        "passing=1, 1",
+        "passing=true, 1",
+        "passing=false, 2",
+        "tag=v1&tag=blue, 1",
+        "tag=v1&tag=v2, 0",
+        "stale=&cached=&dc=dc1&near=_agent, 2",
+        "ns=other, 0",
+    })
+    void parametersSelectInstances(String query, int count) {
+        assertThat(port.json(ORDERS + "?" + query).getAsJsonArray()).hasSize(count);
+    }
+
+    @Test
+    void aRequestWithTheLastIndexWaitsForAChangeOfItsList() throws Exception {
+        HttpResponse<String> first = port.send("GET", ORDERS + "?index=0&wait=10m", "");
+        String index = first.headers().firstValue("x-consul-index").orElseThrow();
+        assertThat(port.send("GET", ORDERS + "?index=" + index + "1&wait=10m", "")
+                        .body())
+                .as("an index that the registry does not know, such as that of another cluster")
+                .isEqualTo(first.body());
+
+        CompletableFuture<HttpResponse<String>> next = later(ORDERS, index);
+        CompletableFuture<HttpResponse<String>> services = later(
+                "/v1/catalog/services",
+                port.send("GET", "/v1/catalog/services", "")
+                        .headers()
+                        .firstValue("x-consul-index")
+                        .orElseThrow());
+        port.register("web/w2", "");
+        assertThat(services.get(10, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+        assertThat(isWaiting(next)).isTrue();
+
+        port.status("DELETE", "/v1/services/orders/o1", "");
+        HttpResponse<String> changed = next.get(10, TimeUnit.SECONDS);
+        assertThat(changed.body()).doesNotContain("\"o1\"");
+        assertThat(changed.headers().firstValue("x-consul-index")).isPresent().isNotEqualTo(index);
+    }
+
+    private static boolean isWaiting(CompletableFuture<?> answer) throws InterruptedException, ExecutionException {
+        try {
+            answer.get(300, TimeUnit.MILLISECONDS);
+            return false;
+        } catch (TimeoutException expected) {
+            return true;
+        }
+    }
+
+    private CompletableFuture<HttpResponse<String>> later(String path, String index) {
+        return CompletableFuture.supplyAsync(() -> port.send("GET", path + "?wait=10m&index=" + index, ""));
+    }
+
+    @Test
+    void withoutAChangeTheIndexIsRepeatedAfterTheTime() {
+        HttpResponse<String> unknown = port.send("GET", "/v1/health/service/unknown", "");
+        assertThat(unknown.body()).isEqualTo("[]");
+        assertThat(unknown.headers().firstValue("x-consul-index")).contains("1");
+        HttpResponse<String> repeated = port.send("GET", "/v1/health/service/unknown?index=1&wait=100ms", "");
+        assertThat(repeated.headers().firstValue("x-consul-index")).contains("1");
+    }
+
+    /** The client of Spring sends an empty header if it has no token. */
+    @Test
+    void anEmptyTokenIsNone() {
+        assertThat(port.status("GET", ORDERS, "", "X-Consul-Token", "")).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"filter=Meta.a==b", "node-meta=a:b", "dc=dc2", "peer=p", "index=x", "wait=soon"})
+    void whatCannotBeRespectedIsRefused(String query) {
+        assertThat(port.status("GET", ORDERS + "?" + query, "")).isEqualTo(400);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET, /v1/kv/a",
+        "PUT, /v1/agent/service/register",
+        "PUT, /v1/session/create",
+        "GET, /v1/health/node/a",
+        "GET, /v1/status/peers",
+        "POST, /v1/health/service/orders",
+    })
+    void allOtherCallsAreNotImplemented(String method, String path) {
+        HttpResponse<String> response = port.send(method, path, "");
+        assertThat(response.statusCode()).isEqualTo(501);
+        assertThat(response.body()).contains("programs can only read services here");
+    }
+}

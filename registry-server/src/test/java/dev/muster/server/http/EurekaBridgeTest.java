@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Random;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class EurekaBridgeTest {
+    private static final String APP = "/eureka/apps/ORDERS";
+    private static final String INSTANCE = APP + "/h1:orders:8080";
+
+    private BridgedPort port;
+
+    @BeforeEach
+    void start() throws IOException {
+        port = new BridgedPort();
+    }
+
+    @AfterEach
+    void stop() {
+        port.close();
+    }
+
+    /** Returns an instance as Java clients send it. */
+    private static String instance(String status, long lastDirty) {
+        return """
+                {"instance":{"instanceId":"h1:orders:8080","hostName":"10.0.0.5","app":"ORDERS","ipAddr":"10.0.0.5",
+                "status":"%s","port":{"$":8080,"@enabled":"true"},"securePort":{"$":443,"@enabled":"false"},
+                "leaseInfo":{"durationInSecs":30},"metadata":{"@class":"java.util.Map","zone":"a","a b":"<&>"},
+                "homePageUrl":"http://10.0.0.5:8080/","secureVipAddress":null,"vipAddress":"orders",
+                "lastDirtyTimestamp":"%d"}}""".formatted(status, lastDirty);
+    }
+
+    @Test
+    void anInstanceStaysAsLongAsItsHeartbeats() {
+        assertThat(port.status("PUT", INSTANCE, "")).as("register first").isEqualTo(404);
+        assertThat(port.status("POST", APP, instance("UP", 100))).isEqualTo(204);
+        assertThat(port.status("PUT", INSTANCE + "?status=UP&lastDirtyTimestamp=100", ""))
+                .isEqualTo(200);
+        assertThat(port.status("PUT", "/eureka/v2/apps/orders/h1%3Aorders%3A8080", ""))
+                .as("as the JavaScript client writes it")
+                .isEqualTo(200);
+        assertThat(port.status("PUT", INSTANCE + "?status=UP&lastDirtyTimestamp=101", ""))
+                .as("the client has changed something that did not arrive")
+                .isEqualTo(404);
+
+        JsonObject native1 = port.json("/v1/services/orders/h1:orders:8080").getAsJsonObject();
+        assertThat(native1.get("endpoints").toString())
+                .isEqualTo("[{\"name\":\"http\",\"protocol\":\"http\",\"host\":\"10.0.0.5\",\"port\":8080}]");
+        assertThat(native1.get("zone").getAsString()).isEqualTo("a");
+        assertThat(native1.get("lease").getAsLong()).isPositive();
+
+        assertThat(port.status("DELETE", INSTANCE, "")).isEqualTo(200);
+        assertThat(port.status("PUT", INSTANCE, "")).isEqualTo(404);
+        assertThat(port.status("GET", "/v1/services/orders/h1:orders:8080", "")).isEqualTo(404);
+    }
+
+    @Test
+    void theStatusThatAnOperatorSetsSurvivesTheNextRegistration() {
+        port.status("POST", APP, instance("UP", 1));
+        assertThat(port.status("PUT", INSTANCE + "/status?value=OUT_OF_SERVICE", ""))
+                .isEqualTo(200);
+        assertThat(port.status("POST", APP, instance("UP", 2))).isEqualTo(204);
+        assertThat(listed("status")).isEqualTo("OUT_OF_SERVICE");
+        assertThat(listed("overriddenStatus")).isEqualTo("OUT_OF_SERVICE");
+        assertThat(port.json("/v1/services/orders")
+                        .getAsJsonObject()
+                        .get("notServing")
+                        .getAsInt())
+                .isEqualTo(1);
+
+        port.status("POST", APP, instance("DOWN", 3));
+        assertThat(listed("status"))
+                .as("an instance that is down is not better off")
+                .isEqualTo("DOWN");
+
+        port.status("POST", APP, instance("UP", 4));
+        assertThat(port.status("DELETE", INSTANCE + "/status?value=UP", "")).isEqualTo(200);
+        assertThat(listed("status")).isEqualTo("UP");
+        assertThat(listed("overriddenStatus")).isEqualTo("UNKNOWN");
+        assertThat(listed("homePageUrl")).isEqualTo("http://10.0.0.5:8080/");
+    }
+
+    private String listed(String field) {
+        return port.json(INSTANCE)
+                .getAsJsonObject()
+                .getAsJsonObject("instance")
+                .get(field)
+                .getAsString();
+    }
+
+    @Test
+    void longListIsCompressedOnce() throws IOException {
+        Random random = new Random(1);
+        for (int i = 0; i < 40; i++) {
+            port.register(
+                    "orders/o" + i, ",\"metadata\":{\"build\":\"" + random.nextLong() + random.nextLong() + "\"}");
+        }
+        HttpResponse<byte[]> response = port.compressed("/eureka/apps/");
+
+        assertThat(response.headers().allValues("content-encoding")).containsExactly("gzip");
+        assertThat(response.body())
+                .as("the server compresses responses from this length")
+                .hasSizeGreaterThan(1_400);
+        String json = new String(
+                new GZIPInputStream(new ByteArrayInputStream(response.body())).readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(json).startsWith("{\"applications\"").contains("\"o39\"");
+    }
+
+    @Test
+    void instancesOfOtherClientsAreListedButNotChanged() {
+        port.register("billing/b1", ",\"weight\":50,\"metadata\":{\"team\":\"red\"}");
+        port.status("POST", APP, instance("STARTING", 1));
+        JsonObject list = port.json("/eureka/apps/").getAsJsonObject().getAsJsonObject("applications");
+        assertThat(list.get("apps__hashcode").getAsString()).isEqualTo("STARTING_1_UP_1_");
+        assertThat(list.getAsJsonArray("application")).hasSize(2);
+        JsonObject billing = list.getAsJsonArray("application").get(0).getAsJsonObject();
+        assertThat(billing.get("name").getAsString()).isEqualTo("BILLING");
+        assertThat(billing.getAsJsonArray("instance")
+                        .get(0)
+                        .getAsJsonObject()
+                        .get("metadata")
+                        .toString())
+                .isEqualTo("{\"team\":\"red\",\"weight\":\"50\"}");
+        assertThat(port.json("/eureka/apps/delta")).isEqualTo(port.json("/eureka/apps"));
+
+        for (String method : new String[] {"PUT", "DELETE"}) {
+            assertThat(port.status(method, "/eureka/apps/BILLING/b1", "")).isEqualTo(404);
+        }
+        assertThat(port.status("GET", "/v1/services/billing/b1", "")).isEqualTo(200);
+    }
+
+    @Test
+    void clientsThatDoNotAskForJsonReceiveXml() {
+        port.status("POST", APP, instance("UP", 1));
+        HttpResponse<String> list = port.send("GET", "/eureka/apps", "", "Accept", "*/*");
+        assertThat(list.headers().firstValue("content-type")).contains("application/xml");
+        assertThat(list.body())
+                .startsWith("<applications><versions__delta>1</versions__delta><apps__hashcode>UP_1_</apps__hashcode>"
+                        + "<application><name>ORDERS</name><instance><instanceId>h1:orders:8080</instanceId>")
+                .contains("<port enabled=\"true\">8080</port>", "<a_b>&lt;&amp;&gt;</a_b>")
+                .endsWith("</instance></application></applications>");
+
+        String xml = port.send("GET", INSTANCE, "", "Accept", "application/xml")
+                .body()
+                .replace("h1:orders:8080", "h2:orders:8080");
+        assertThat(port.status("POST", APP, xml, "Content-Type", "application/xml"))
+                .isEqualTo(204);
+        assertThat(port.json(APP)
+                        .getAsJsonObject()
+                        .getAsJsonObject("application")
+                        .getAsJsonArray("instance"))
+                .hasSize(2);
+    }
+
+    @Test
+    void aListIsCompressedAndFollowsTheRegistry() {
+        HttpResponse<String> empty = port.send("GET", "/eureka/apps", "", "Accept-Encoding", "gzip");
+        assertThat(empty.headers().firstValue("content-encoding")).contains("gzip");
+        port.status("POST", APP, instance("UP", 1));
+        await().until(() -> port.json("/eureka/apps").toString().contains("ORDERS"));
+        port.status("DELETE", INSTANCE, "");
+        await().until(() -> !port.json("/eureka/apps").toString().contains("ORDERS"));
+    }
+
+    @Test
+    void withoutClientsThereIsNoThread() {
+        port.json("/eureka/apps");
+        await().until(() -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals("muster-bridges")));
+    }
+
+    @Test
+    void eachNamespaceHasItsOwnList() {
+        String test = "/eureka/namespaces/test";
+        assertThat(port.status("POST", test + "/apps/ORDERS", instance("UP", 1)))
+                .isEqualTo(204);
+        assertThat(port.status("GET", "/v1/services/orders/h1:orders:8080?namespace=test", ""))
+                .isEqualTo(200);
+        assertThat(port.json("/eureka/apps").toString()).doesNotContain("ORDERS");
+        assertThat(port.json(test + "/apps/").toString()).contains("ORDERS");
+    }
+
+    @Test
+    void thePasswordOfTheUrlIsTheToken() {
+        port.register("billing/b1", "");
+        access("{\"setRole\":{\"name\":\"orders\",\"rules\":[{\"permissions\":[\"read\",\"register\"],"
+                + "\"namespace\":\"*\",\"name\":\"orders\"}]}}");
+        principal("admin", "admin-token", "operator");
+        principal("api", "api-token", "orders");
+        access("{\"setPrincipal\":{\"name\":\"anonymous\"}}");
+
+        assertThat(port.status("POST", APP, instance("UP", 1))).isEqualTo(403);
+        assertThat(port.status("POST", APP, instance("UP", 1), "Authorization", basic("wrong")))
+                .isEqualTo(401);
+        assertThat(port.status("POST", APP, instance("UP", 1), "Authorization", basic("api-token")))
+                .isEqualTo(204);
+        assertThat(port.status("PUT", INSTANCE, "", "Authorization", basic("api-token")))
+                .isEqualTo(200);
+        assertThat(port.json("/eureka/apps", "Authorization", basic("api-token"))
+                        .toString())
+                .contains("ORDERS")
+                .doesNotContain("BILLING");
+        assertThat(port.json("/eureka/apps", "Authorization", basic("admin-token"))
+                        .toString())
+                .contains("ORDERS", "BILLING");
+        assertThat(port.status("GET", "/eureka/apps", "")).isEqualTo(403);
+    }
+
+    private void access(String change) {
+        HttpResponse<String> response = port.send("POST", "/v1/access", change);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    }
+
+    private void principal(String name, String token, String role) {
+        access("{\"setPrincipal\":{\"name\":\"" + name + "\",\"roles\":[\"" + role + "\"]}}");
+        access("{\"addCredential\":{\"principal\":\"" + name + "\",\"credential\":{\"id\":\"t\",\"tokenHash\":\""
+                + hash(token) + "\"}}}");
+    }
+
+    private static String hash(String token) {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(java.security.MessageDigest.getInstance("SHA-256")
+                            .digest(token.getBytes(StandardCharsets.UTF_8)));
+        } catch (java.security.NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static String basic(String token) {
+        return "Basic " + Base64.getEncoder().encodeToString(("anybody:" + token).getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aNodeThatHasNotCaughtUpAnswersNothing() throws IOException {
+        try (BridgedPort starting = new BridgedPort()) {
+            starting.ready = false;
+            assertThat(starting.status("GET", "/eureka/apps", "")).isEqualTo(503);
+            assertThat(starting.status("PUT", INSTANCE, ""))
+                    .as("404 would make the client register again")
+                    .isEqualTo(503);
+            starting.ready = true;
+            assertThat(starting.status("GET", "/eureka/apps", "")).isEqualTo(200);
+            starting.ready = false;
+            assertThat(starting.status("GET", "/eureka/apps", ""))
+                    .as("an old list is better than none")
+                    .isEqualTo(200);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "400 | POST | apps/A | {",
+                "400 | POST | apps/A | {\"instance\":[]}",
+                "400 | POST | apps/A | {\"instance\":{}}",
+                "400 | POST | apps/A | {\"instance\":{\"hostName\":\"h\"}}",
+                "400 | POST | apps/A | {\"instance\":{\"hostName\":\"h\",\"port\":{\"$\":\"x\",\"@enabled\":true}}}",
+                "400 | POST | apps/A | {\"instance\":{\"hostName\":\"h\",\"port\":{\"$\":0,\"@enabled\":true}}}",
+                "400 | POST | apps/A |"
+                        + " {\"instance\":{\"hostName\":\"h\",\"port\":{\"$\":1,\"@enabled\":true},\"status\":\"X\"}}",
+                "400 | POST | apps/a%20b | {\"instance\":{\"hostName\":\"h\",\"port\":{\"$\":1,\"@enabled\":true}}}",
+                "400 | PUT | apps/A/B?lastDirtyTimestamp=x | ''",
+                "400 | PUT | apps/A/B/status?value=x | ''",
+                "404 | GET | apps/A | ''",
+                "404 | GET | apps/A/B | ''",
+                "501 | GET | vips/a | ''",
+                "501 | PUT | apps | ''",
+            })
+    void otherRequestsAreRefusedWithAReason(int status, String method, String path, String body) {
+        HttpResponse<String> response = port.send(method, "/eureka/" + path, body);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+        assertThat(response.body()).contains("message");
+    }
+
+    @Test
+    void deepOrForeignXmlIsRefused() {
+        for (String body : new String[] {
+            "<a>".repeat(100_000),
+            "<!DOCTYPE a [<!ENTITY e SYSTEM \"file:///etc/hostname\">]><a><hostName>&e;</hostName></a>"
+        }) {
+            assertThat(port.status("POST", APP, body, "Content-Type", "application/xml"))
+                    .isEqualTo(400);
+        }
+    }
+}
