@@ -44,6 +44,7 @@
     <module>muster-grpc</module>
     <module>muster-spring-boot-starter</module>
     <module>muster-spring-boot-starter/boot-4-tests</module>
+    <module>platform-tests</module>
     <module>examples</module>
     <module>registry-cli</module>
     <module>registry-keeper</module>

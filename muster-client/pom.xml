@@ -15,9 +15,6 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <client.folder>${project.basedir}/../registry-client</client.folder>
-    <!-- The libraries of a program from the beginning of 2024. -->
-    <old.grpc.version>1.60.0</old.grpc.version>
-    <old.protobuf.version>3.25.1</old.protobuf.version>
   </properties>
 
   <dependencies>
@@ -90,34 +87,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>old-libraries</id>
-            <phase>generate-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/old-libraries</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>com.google.protobuf</groupId>
-                  <artifactId>protobuf-java</artifactId>
-                  <version>${old.protobuf.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.grpc</groupId>
-                  <artifactId>grpc-api</artifactId>
-                  <version>${old.grpc.version}</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
@@ -178,6 +147,10 @@
                 <relocation>
                   <pattern>io.perfmark</pattern>
                   <shadedPattern>dev.muster.client.internal.shaded.io.perfmark</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>dev.muster.address</pattern>
+                  <shadedPattern>dev.muster.client.internal.shaded.dev.muster.address</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>dev.muster.encoded</pattern>

@@ -2,6 +2,7 @@
 package dev.muster.grpc;
 
 import dev.muster.client.MusterClient;
+import dev.muster.config.TokenFile;
 import dev.muster.tls.TlsFiles;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
@@ -151,7 +152,6 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
         public synchronized MusterClient get() {
             if (client == null) {
                 String endpoints = variable("MUSTER_ENDPOINTS");
-                String token = variable("MUSTER_TOKEN");
                 MusterClient.Builder builder = MusterClient.builder()
                         .clientName("muster-grpc")
                         .endpoints(
@@ -162,7 +162,8 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
                                                 .toArray(String[]::new));
                 TlsFiles.parse(variable("MUSTER_CACERT"), variable("MUSTER_CERT"), variable("MUSTER_KEY"))
                         .ifPresent(builder::tls);
-                client = (token.isEmpty() ? builder : builder.token(token)).connect();
+                TokenFile.find("", System.getenv()).ifPresent(builder::token);
+                client = builder.connect();
             }
             return client;
         }

@@ -13,6 +13,7 @@ import dev.muster.junit.MusterExtension;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolverRegistry;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,6 +112,15 @@ final class MusterNameResolverTest {
         assertThat(answering(connect("muster:///orders?zone=eu-2"))).containsExactly("b");
         HealthGrpc.HealthBlockingStub elsewhere = connect("muster:///orders?zone=us-1");
         await().until(() -> answering(elsewhere).equals(Set.of("a", "b")));
+    }
+
+    @Test
+    void instancesThatReportAProblemReceiveNoCalls() {
+        register("healthy", "");
+        register("sick", "");
+        servers.get(1).report(ServingStatus.NOT_SERVING);
+
+        assertThat(answering(connect("muster:///orders"))).containsExactly("healthy");
     }
 
     @Test

@@ -10,13 +10,24 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
+import dev.muster.tls.authority.Subject;
+import dev.muster.tls.authority.TlsFolder;
+import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.TlsServerCredentials;
 import io.grpc.health.v1.HealthGrpc;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -31,6 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What gRPC expects of a name resolver, with a name service that is slow, silent, or changes its answers. */
 @Timeout(60)
@@ -190,6 +202,38 @@ final class NameResolverContractTest {
     }
 
     @Test
+    void certificatesContainTheServiceOrTheHostOfTheInstance(@TempDir Path folder) throws IOException {
+        Path files = folder.resolve("tls");
+        new TlsFolder(files)
+                .create(
+                        List.of(Subject.node("orders", List.of("orders")), Subject.node("host", List.of("host.test"))),
+                        Instant.now(),
+                        Duration.ofDays(1));
+        ChannelCredentials trust = TlsChannelCredentials.newBuilder()
+                .trustManager(files.resolve("ca.pem").toFile())
+                .build();
+        names.set("host.test", "127.0.0.1");
+        use(new MusterNameResolverProvider("muster", muster.client(), names));
+
+        for (String certificate : List.of("orders", "host")) {
+            NamedServer server = new NamedServer(
+                    certificate,
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    TlsServerCredentials.create(
+                            files.resolve(certificate + ".pem").toFile(),
+                            files.resolve(certificate + "-key.pem").toFile()));
+            opened.push(server);
+            register(certificate, "host.test", server.port());
+        }
+        muster.await("orders", 2);
+
+        assertThat(answering(connect(Grpc.newChannelBuilder("muster:///orders", trust))))
+                .containsExactly("orders");
+        assertThat(answering(connect(Grpc.newChannelBuilder("muster:///orders?authority=host", trust))))
+                .containsExactly("host");
+    }
+
+    @Test
     void theServiceConfigOfTheProgramAppliesIfTheOtherOneIsOff() {
         Map<String, ?> config =
                 Map.of("methodConfig", List.of(Map.of("name", List.of(Map.of()), "waitForReady", true)));
@@ -217,7 +261,11 @@ final class NameResolverContractTest {
     }
 
     private HealthGrpc.HealthBlockingStub open(ManagedChannelBuilder<?> builder) {
-        ManagedChannel channel = builder.offloadExecutor(lookups).usePlaintext().build();
+        return connect(builder.usePlaintext());
+    }
+
+    private HealthGrpc.HealthBlockingStub connect(ManagedChannelBuilder<?> builder) {
+        ManagedChannel channel = builder.offloadExecutor(lookups).build();
         opened.push(channel::shutdownNow);
         return HealthGrpc.newBlockingStub(channel);
     }

@@ -5,13 +5,16 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -29,11 +32,16 @@ final class NamedServer implements AutoCloseable {
     private static final Context.Key<String> AUTHORITY = Context.key("authority");
 
     private final Server server;
+    private volatile ServingStatus status = ServingStatus.SERVING;
 
-    /** Starts a server at this address. Port 0 stands for any free port. */
+    /** Starts a server without TLS at this address. Port 0 stands for any free port. */
     NamedServer(String name, String address, int port) {
+        this(name, new InetSocketAddress(address, port), InsecureServerCredentials.create());
+    }
+
+    NamedServer(String name, InetSocketAddress address, ServerCredentials credentials) {
         try {
-            server = NettyServerBuilder.forAddress(new InetSocketAddress(address, port))
+            server = NettyServerBuilder.forAddress(address, credentials)
                     .addService(new NamedService(name))
                     .intercept(new AuthorityReader())
                     .build()
@@ -45,6 +53,11 @@ final class NamedServer implements AutoCloseable {
 
     int port() {
         return server.getPort();
+    }
+
+    /** Lets the health service report this status to callers that ask from now on. */
+    void report(ServingStatus newStatus) {
+        status = newStatus;
     }
 
     /** Ends the server when its calls have ended. */
@@ -90,7 +103,7 @@ final class NamedServer implements AutoCloseable {
         }
     }
 
-    private static final class NamedService extends HealthGrpc.HealthImplBase {
+    private final class NamedService extends HealthGrpc.HealthImplBase {
         private final String name;
 
         NamedService(String name) {
@@ -111,7 +124,7 @@ final class NamedServer implements AutoCloseable {
 
         private HealthCheckResponse answer() {
             return HealthCheckResponse.newBuilder()
-                    .setStatus(HealthCheckResponse.ServingStatus.SERVING)
+                    .setStatus(status)
                     .setUnknownFields(UnknownFieldSet.newBuilder()
                             .addField(NAME_FIELD, text(name))
                             .addField(AUTHORITY_FIELD, text(AUTHORITY.get()))

@@ -40,7 +40,7 @@ public sealed interface Change {
             Objects.requireNonNull(instance, "instance");
             if (instance.weight() == 0) {
                 throw new IllegalArgumentException("weight of " + instance.key()
-                        + ": 0 (expected: 1 to 65535 in a registration; register it DRAINING instead)");
+                        + ": 0 (expected: 1 to 65535 in a registration; register it with the status DRAINING instead)");
             }
         }
 

@@ -95,8 +95,8 @@ public record ClientOptions(
 
     private static void checkEndpoint(String endpoint) {
         if (endpoint.indexOf(',') >= 0) {
-            throw new IllegalArgumentException(
-                    "endpoint: " + endpoint + " (expected: one host:port; give each node's as a string of its own)");
+            throw new IllegalArgumentException("endpoint: " + endpoint
+                    + " (expected: one host:port; pass the address of each node as a separate string)");
         }
         int colon = endpoint.lastIndexOf(':');
         if (colon <= 0

@@ -141,6 +141,17 @@ public interface MusterClient extends AutoCloseable {
     /** Asynchronous form of {@link #lookup(LookupQuery)}. */
     CompletableFuture<LookupResult> lookupAsync(LookupQuery query);
 
+    /**
+     * Explains why the lookup of a query returns each instance or omits it. Former instances are known as long as the nodes
+     * retain their events.
+     *
+     * @throws MusterException as {@link #lookup(LookupQuery)}; with {@link MusterException.Reason#UNSUPPORTED} if the node runs
+     *     release 0.2.0 or an older one
+     */
+    default Explanations explain(LookupQuery query) {
+        throw new UnsupportedOperationException("this implementation of MusterClient cannot explain lookups");
+    }
+
     /** Returns a view of a service in the client's default namespace; see {@link #view(String, String)}. */
     default ServiceView view(String service) {
         return view("", service);
@@ -229,6 +240,53 @@ public interface MusterClient extends AutoCloseable {
 
     /** Returns the administration of keyspaces: create, list and audit them. */
     Keyspaces keyspaces();
+
+    /**
+     * Acquires a lock; see {@link #lock(LockRequest)}.
+     *
+     * @param name the name of the lock
+     * @param maxWait how long to wait while another process holds the lock; zero to try once
+     */
+    default MusterLock lock(String name, Duration maxWait) {
+        return lock(LockRequest.of(name).maxWait(maxWait));
+    }
+
+    /**
+     * Acquires a lock, which only one process can hold at a time. Two calls in the same process compete like two processes. The
+     * caller needs the permissions REGISTER and READ for the name in the namespace {@code locks}.
+     *
+     * <p>Read {@link MusterLock} before you protect anything with a lock.
+     *
+     * @throws MusterException if another process still holds the lock after the wait ({@link MusterException.Reason#CONFLICT}), if
+     *     the registry refuses the request, or if no node can answer within the wait or the request timeout, whichever is longer
+     */
+    default MusterLock lock(LockRequest request) {
+        throw new UnsupportedOperationException("this implementation of MusterClient has no locks");
+    }
+
+    /** Asynchronous form of {@link #lock(LockRequest)}. Cancelling the future gives up. */
+    default CompletableFuture<MusterLock> lockAsync(LockRequest request) {
+        throw new UnsupportedOperationException("this implementation of MusterClient has no locks");
+    }
+
+    /**
+     * Returns the locks that are held, ordered by name. The stream reads them one by one while it is consumed, and throws a
+     * {@link MusterException} if one cannot be read.
+     */
+    default Stream<LockHolder> locks() {
+        throw new UnsupportedOperationException("this implementation of MusterClient has no locks");
+    }
+
+    /**
+     * Takes part in the election of one leader among all processes that call this method with the same name. Returns immediately;
+     * the candidate is told when it is elected, and when it does not lead any more. The same limits apply as to a
+     * {@link MusterLock lock}.
+     *
+     * @throws IllegalArgumentException if the name is empty
+     */
+    default Election elect(String name, Candidate candidate) {
+        throw new UnsupportedOperationException("this implementation of MusterClient has no elections");
+    }
 
     /** Returns the event log: everything that happened in the registry, and new events as they happen. */
     EventLog events();

@@ -65,7 +65,8 @@ class ClientOptionsTest {
     void listInOneStringIsRefused() {
         assertThatThrownBy(() -> options("a:1,b:2", 10_000, 10_000))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("endpoint: a:1,b:2 (expected: one host:port; give each node's as a string of its own)");
+                .hasMessage("endpoint: a:1,b:2 (expected: one host:port; pass the address of each node as a separate"
+                        + " string)");
     }
 
     @Test

@@ -75,7 +75,7 @@ final class BackupReceiver<Q, R> implements ClientResponseObserver<Q, R>, AutoCl
     @Override
     public void close() {
         if (call != null && end == null) {
-            call.cancel("the backup is not taken any further", null);
+            call.cancel("the backup was cancelled", null);
         }
     }
 
@@ -97,7 +97,7 @@ final class BackupReceiver<Q, R> implements ClientResponseObserver<Q, R>, AutoCl
                 new CallFailure(
                         ErrorMapper.error(
                                 Reason.REASON_UNAVAILABLE,
-                                "nothing of the backup for " + messageTimeout.toMillis() + " ms"),
+                                "no data of the backup for " + messageTimeout.toMillis() + " ms"),
                         false,
                         true));
     }

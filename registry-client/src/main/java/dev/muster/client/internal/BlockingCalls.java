@@ -49,14 +49,23 @@ final class BlockingCalls {
         return await(future, Reason.UNAVAILABLE, Fate.NOT_APPLIED);
     }
 
+    /** Like {@link #awaitRead(CompletableFuture)}, for an operation that may take {@code limit} longer. */
+    <T> T awaitRead(CompletableFuture<T> future, Duration limit) {
+        return await(future, Reason.UNAVAILABLE, Fate.NOT_APPLIED, limit.plus(maxWait));
+    }
+
     private <T> T await(CompletableFuture<T> future, Reason unanswered, Fate fate) {
+        return await(future, unanswered, fate, maxWait);
+    }
+
+    private <T> T await(CompletableFuture<T> future, Reason unanswered, Fate fate, Duration limit) {
         if (loop.inLoop()) {
             throw new IllegalStateException(
                     "a blocking call on the client's I/O thread would never return (expected: the"
                             + " method with the suffix Async, or a dependent action on another executor)");
         }
         try {
-            return get(future, maxWait);
+            return get(future, limit);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             future.cancel(false);
@@ -66,7 +75,7 @@ final class BlockingCalls {
             throw new MusterException(
                     unanswered,
                     fate,
-                    "the client could not process an answer within " + maxWait.toMillis()
+                    "the client could not process an answer within " + limit.toMillis()
                             + " ms (expected: free processor time for this process, and dependent actions of the client's"
                             + " futures that neither block nor take long)",
                     0,

@@ -27,7 +27,7 @@ record Claim(HistoryId history, long incarnation) {
         }
         Matcher parts = FORMAT.matcher(text);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("claim: not one (expected: what Registration.claim() returned)");
+            throw new IllegalArgumentException("claim: invalid (expected: the unchanged result of Registration#claim)");
         }
         return new Claim(
                 new HistoryId(parts.group(3), Long.parseUnsignedLong(parts.group(2), 16)),

@@ -4,12 +4,16 @@ package dev.muster.client.internal;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Warns before the credential of a client expires: {@link #FIRST_WARNING} before, and again each time that half of the
  * remaining time has passed. Confined to the event loop.
  */
 final class CredentialExpiry {
+    private static final Logger LOG = LoggerFactory.getLogger(CredentialExpiry.class);
+
     static final Duration FIRST_WARNING = Duration.ofDays(14);
     private static final Duration LAST_WARNING = Duration.ofSeconds(10);
     /** Longer times count as this one. A clock in nanoseconds ends after 292 years. */
@@ -26,6 +30,16 @@ final class CredentialExpiry {
     CredentialExpiry(EventLoop loop, Consumer<Duration> warning) {
         this.loop = loop;
         this.warning = warning;
+    }
+
+    /** Logs the remaining time. */
+    static void log(Duration remaining) {
+        LOG.warn(
+                "the token or certificate of this client expires in {}; the registry will then refuse the client and"
+                        + " remove its instances (expected: a new one from an operator before that time)",
+                remaining.toHours() > 48
+                        ? remaining.toDays() + " days"
+                        : remaining.toMinutes() > 120 ? remaining.toHours() + " hours" : remaining.toSeconds() + " s");
     }
 
     /** Records the time until the credential of the current stream expires; null if it does not expire. */

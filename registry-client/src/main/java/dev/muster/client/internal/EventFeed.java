@@ -10,8 +10,6 @@ import dev.muster.v1.EventsGrpc;
 import dev.muster.v1.Reason;
 import dev.muster.v1.TailEventsRequest;
 import dev.muster.v1.TailEventsResponse;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -46,7 +44,7 @@ final class EventFeed implements EventStream {
 
     private ByteString receivedToken;
     private volatile ByteString deliveredToken;
-    private @Nullable Stream stream;
+    private @Nullable NodeStream<TailEventsRequest, TailEventsResponse> stream;
     private EventLoop.@Nullable Timer retryTimer;
     private boolean finished;
 
@@ -94,9 +92,12 @@ final class EventFeed implements EventStream {
     void start() {
         if (!finished) {
             retryTimer = null;
-            Stream next = new Stream(nodePool.readAddress());
+            NodeStream<TailEventsRequest, TailEventsResponse> next =
+                    new NodeStream<>(loop, nodePool.readAddress(), this::frameReceived, this::streamEnded);
             stream = next;
-            next.open();
+            next.open(observer -> EventsGrpc.newStub(nodePool.channel(next.address()))
+                    .tail(request.toBuilder().setResumeToken(receivedToken).build(), observer));
+            next.expectFrameWithin(SILENCE_TIMEOUT);
         }
     }
 
@@ -133,21 +134,30 @@ final class EventFeed implements EventStream {
         });
     }
 
-    private void streamEnded(Stream from, CallFailure failure) {
-        if (finished || from != stream) {
-            return;
-        }
-        from.cancel();
+    private void frameReceived(NodeStream<TailEventsRequest, TailEventsResponse> from, TailEventsResponse frame) {
+        backoff.reset();
+        receivedToken = frame.getResumeToken();
+        callbacks.execute(() -> {
+            deliver(frame);
+            // The silence of the node counts from now on, without the time in the listener.
+            loop.execute(() -> {
+                from.expectFrameWithin(SILENCE_TIMEOUT);
+                from.requestNext();
+            });
+        });
+    }
+
+    private void streamEnded(NodeStream<TailEventsRequest, TailEventsResponse> from, CallFailure failure) {
         stream = null;
-        LOG.debug("the event stream from {} ended: {}", from.address, failure.error());
+        LOG.debug("the event stream from {} ended: {}", from.address(), failure.error());
         if (failure.answered() && isFinal(failure.error().getReason())) {
             finish(ErrorMapper.exception(failure.error()));
             return;
         }
         if (failure.answered()) {
-            nodePool.requestRefused(from.address);
+            nodePool.requestRefused(from.address());
         } else {
-            nodePool.connectionFailed(from.address, failure);
+            nodePool.connectionFailed(from.address(), failure);
         }
         retryTimer = loop.schedule(backoff.next(), this::start);
     }
@@ -171,96 +181,5 @@ final class EventFeed implements EventStream {
         }
         deliveredToken = frame.getResumeToken();
         ready.complete(this);
-    }
-
-    /** One stream from one node. */
-    private final class Stream implements ClientResponseObserver<TailEventsRequest, TailEventsResponse> {
-        private final String address;
-        private @Nullable ClientCallStreamObserver<TailEventsRequest> call;
-        private EventLoop.@Nullable Timer silenceTimer;
-        private boolean cancelled;
-
-        Stream(String address) {
-            this.address = address;
-        }
-
-        void open() {
-            EventsGrpc.newStub(nodePool.channel(address))
-                    .tail(request.toBuilder().setResumeToken(receivedToken).build(), this);
-            restartSilenceTimer();
-        }
-
-        void cancel() {
-            if (!cancelled && call != null) {
-                cancelled = true;
-                call.cancel("the subscription continues in another stream, or is closed", null);
-            }
-            if (silenceTimer != null) {
-                silenceTimer.cancel();
-            }
-        }
-
-        private void restartSilenceTimer() {
-            if (silenceTimer != null) {
-                silenceTimer.cancel();
-            }
-            silenceTimer = loop.schedule(
-                    SILENCE_TIMEOUT,
-                    () -> streamEnded(
-                            this,
-                            new CallFailure(
-                                    ErrorMapper.error(
-                                            Reason.REASON_UNAVAILABLE,
-                                            "nothing from " + address + " for " + SILENCE_TIMEOUT.toMillis() + " ms"),
-                                    false,
-                                    true)));
-        }
-
-        private void frameReceived(TailEventsResponse frame) {
-            if (finished || cancelled) {
-                return;
-            }
-            backoff.reset();
-            receivedToken = frame.getResumeToken();
-            if (silenceTimer != null) {
-                silenceTimer.cancel();
-            }
-            callbacks.execute(() -> {
-                deliver(frame);
-                loop.execute(this::requestNext);
-            });
-        }
-
-        /** Restarts the silence timer now, so that the time in the listener does not count as silence of the node. */
-        private void requestNext() {
-            if (!finished && !cancelled && call != null) {
-                restartSilenceTimer();
-                call.request(1);
-            }
-        }
-
-        @Override
-        public void beforeStart(ClientCallStreamObserver<TailEventsRequest> started) {
-            call = started;
-            started.disableAutoRequestWithInitial(1);
-        }
-
-        @Override
-        public void onNext(TailEventsResponse frame) {
-            loop.execute(() -> frameReceived(frame));
-        }
-
-        @Override
-        public void onError(Throwable thrown) {
-            loop.execute(() -> streamEnded(this, ErrorMapper.callFailure(thrown)));
-        }
-
-        @Override
-        public void onCompleted() {
-            loop.execute(() -> streamEnded(
-                    this,
-                    new CallFailure(
-                            ErrorMapper.error(Reason.REASON_UNAVAILABLE, address + " ended the feed"), true, true)));
-        }
     }
 }

@@ -6,12 +6,15 @@ import dev.muster.client.EventPair;
 import dev.muster.client.EventPair.Part;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
+import dev.muster.client.Explanation;
+import dev.muster.client.Explanations;
 import dev.muster.client.Failover;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.RegistryEvent;
 import dev.muster.v1.AppendEventRequest;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventFilter;
+import dev.muster.v1.ExplainResponse;
 import dev.muster.v1.ListEventsRequest;
 import dev.muster.v1.Pair;
 import dev.muster.v1.TailEventsRequest;
@@ -32,6 +35,10 @@ final class EventMapper {
     /** Both enums use the same names. */
     private static final Map<String, EventType> BY_NAME =
             Arrays.stream(EventType.values()).collect(Collectors.toMap(type -> PREFIX + type, Function.identity()));
+
+    /** Both enums use the same names. */
+    private static final Map<String, Explanation.Reason> REASONS = Arrays.stream(Explanation.Reason.values())
+            .collect(Collectors.toMap(reason -> "EXPLANATION_REASON_" + reason, Function.identity()));
 
     private EventMapper() {}
 
@@ -54,6 +61,23 @@ final class EventMapper {
                 event.getTerm(),
                 event.hasPair() ? Optional.of(pair(event.getPair())) : Optional.empty(),
                 event.hasFailover() ? Optional.of(failover(event.getFailover())) : Optional.empty());
+    }
+
+    static Explanations explanations(ExplainResponse response) {
+        return new Explanations(
+                MessageMapper.position(response.getHeader()),
+                response.getInstancesList().stream()
+                        .map(EventMapper::explanation)
+                        .toList());
+    }
+
+    private static Explanation explanation(dev.muster.v1.Explanation explanation) {
+        return new Explanation(
+                explanation.getId(),
+                explanation.getInLookup(),
+                REASONS.getOrDefault(explanation.getReason().name(), Explanation.Reason.UNKNOWN),
+                explanation.getExplanation(),
+                explanation.hasEvent() ? Optional.of(event(explanation.getEvent())) : Optional.empty());
     }
 
     private static EventPair pair(Pair pair) {
@@ -129,7 +153,7 @@ final class EventMapper {
                 .setLease(query.lease());
         for (EventType type : query.types()) {
             if (type == EventType.UNKNOWN) {
-                throw new IllegalArgumentException("types: UNKNOWN (expected: a type that can be asked for)");
+                throw new IllegalArgumentException("types: UNKNOWN (expected: a type that queries can select)");
             }
             filter.addTypes(dev.muster.v1.EventType.valueOf(PREFIX + type));
         }

@@ -3,29 +3,30 @@ package dev.muster.client.internal;
 
 import dev.muster.client.AccessAdmin;
 import dev.muster.client.Backups;
+import dev.muster.client.Candidate;
 import dev.muster.client.Change;
 import dev.muster.client.ClientOptions;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.Consistency;
+import dev.muster.client.Election;
 import dev.muster.client.EventLog;
-import dev.muster.client.InstanceKey;
+import dev.muster.client.Explanations;
 import dev.muster.client.Keyspace;
 import dev.muster.client.Keyspaces;
+import dev.muster.client.LockHolder;
+import dev.muster.client.LockRequest;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.Moment;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
+import dev.muster.client.MusterLock;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSummary;
 import dev.muster.client.ServiceView;
 import dev.muster.client.WriteResult;
-import dev.muster.encoded.v1.EncodedLookupResponse;
 import dev.muster.v1.ClusterGrpc;
-import dev.muster.v1.ListServicesRequest;
-import dev.muster.v1.ListServicesResponse;
-import dev.muster.v1.LookupRequest;
 import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
@@ -33,7 +34,6 @@ import dev.muster.v1.StatusRequest;
 import dev.muster.v1.StatusResponse;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * closes them in reverse order. Thread-safe.
  *
  * <ul>
- *   <li>A write goes through {@link Session} and {@link SessionStream} to the leader.
+ *   <li>A write goes through {@link Session} to the leader.
  *   <li>A {@link MaintainedRegistration} writes the same way.
  *   <li>A linearizable lookup shares the stream of the session while it is open. Any other read goes through
  *       {@link UnaryCalls} to any node.
@@ -73,9 +73,6 @@ final class GrpcClient implements MusterClient {
     private static final Duration TERMINATION_POLL_INTERVAL = Duration.ofMillis(20);
     private static final int MAX_TERMINATION_POLLS = 100;
 
-    private static final MethodDescriptor<LookupRequest, EncodedLookupResponse> LOOKUP =
-            MessageMapper.withResponseType(RegistryGrpc.getLookupMethod(), EncodedLookupResponse.getDefaultInstance());
-
     private static final Logger LOG = LoggerFactory.getLogger(GrpcClient.class);
 
     private final ClientOptions options;
@@ -90,15 +87,16 @@ final class GrpcClient implements MusterClient {
     private final Discovery discovery;
     private final WatchStream watchStream;
     private final UnaryCalls calls;
-    private final DecodedListCache listCache = new DecodedListCache();
+    private final GrpcReads reads;
+    private final GrpcRegistrations registrations;
     private final ClusterAdmin cluster;
     private final AccessAdmin access;
     private final GrpcEventLog events;
     private final Backups backups;
     private final @Nullable DiskCache diskCache;
-    private final ConcurrentMap<InstanceKey, MaintainedRegistration> registrations = new ConcurrentHashMap<>();
     private final Keyspaces keyspaces;
     private final ConcurrentMap<String, PrefetchedKeys> openKeyspaces = new ConcurrentHashMap<>();
+    private final GrpcLocks locks;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     GrpcClient(
@@ -109,6 +107,7 @@ final class GrpcClient implements MusterClient {
         this.random = random;
         nodePool = new NodePool(options.endpoints(), connector, loop, random, this::refreshMembers);
         calls = new UnaryCalls(loop, nodePool, options.requestTimeout(), random);
+        reads = new GrpcReads(options, loop, blocking, calls);
         monitor = new ConnectionMonitor(loop);
         session = new Session(
                 loop,
@@ -117,8 +116,9 @@ final class GrpcClient implements MusterClient {
                 options,
                 backoff(),
                 calls.attemptTimeout(),
-                this::lookupAtAnyNode,
+                reads::lookupAtAnyNode,
                 this::fetchLeader);
+        registrations = new GrpcRegistrations(options, loop, blocking, session, random, callbacks);
         discovery = new Discovery(loop, nodePool, calls, random, session::moveToLeader);
         watchStream = new WatchStream(loop, nodePool, monitor, options.clientName(), backoff());
         diskCache = options.diskCache()
@@ -129,6 +129,10 @@ final class GrpcClient implements MusterClient {
         access = new GrpcAccessAdmin(calls, blocking, cluster::members);
         events = new GrpcEventLog(
                 loop, blocking, nodePool, calls, callbacks, random, options.namespace(), this::submitWrite);
+        locks = new GrpcLocks(
+                new GrpcLocks.Dependencies(loop, calls, blocking, callbacks, random, options.requestTimeout()),
+                options.clientName(),
+                name -> view(LockAttempt.NAMESPACE, name, null));
         backups = new GrpcBackups(loop, blocking, nodePool, options.requestTimeout(), random);
     }
 
@@ -198,66 +202,25 @@ final class GrpcClient implements MusterClient {
 
     @Override
     public CompletableFuture<Registration> registerAsync(ServiceInstance instance) {
-        MaintainedRegistration registration = newRegistration(instance, Claim.NONE);
-        CompletableFuture<Registration> accepted = Futures.forCaller(registration.acceptance(), Function.identity());
-        loop.execute(() -> {
-            registration.start();
-            EventLoop.Timer timer = loop.schedule(
-                    options.requestTimeout(), () -> accepted.completeExceptionally(registration.timeoutException()));
-            Futures.whenDone(accepted, (done, failure) -> {
-                timer.cancel();
-                if (failure != null) {
-                    loop.execute(registration::closeAsync);
-                }
-            });
-        });
-        return accepted;
+        Objects.requireNonNull(instance, "instance");
+        checkOpen();
+        return registrations.register(instance);
     }
 
     @Override
     public Registration announce(ServiceInstance instance) {
-        return announce(instance, Claim.NONE);
+        Objects.requireNonNull(instance, "instance");
+        checkOpen();
+        return registrations.announce(instance, Claim.NONE);
     }
 
     @Override
     public Registration announce(ServiceInstance instance, String claim) {
         Objects.requireNonNull(instance, "instance");
         Objects.requireNonNull(claim, "claim");
-        return announce(instance, Claim.parse(claim));
-    }
-
-    private Registration announce(ServiceInstance instance, Claim claim) {
-        MaintainedRegistration registration = newRegistration(instance, claim);
-        loop.execute(registration::start);
-        return registration;
-    }
-
-    private MaintainedRegistration newRegistration(ServiceInstance instance, Claim claim) {
-        Objects.requireNonNull(instance, "instance");
+        Claim parsed = Claim.parse(claim);
         checkOpen();
-        ServiceInstance qualified = instance.namespace().isEmpty() ? instance.namespace(options.namespace()) : instance;
-        MaintainedRegistration created = new MaintainedRegistration(
-                Change.register(qualified),
-                claim,
-                loop,
-                blocking,
-                session,
-                options,
-                new Backoff(random, () -> 1),
-                callbacks,
-                this::removeRegistration);
-        MaintainedRegistration current = registrations.compute(
-                qualified.key(),
-                (key, before) -> before == null || before.state().isFinal() ? created : before);
-        if (current != created) {
-            throw new IllegalStateException(qualified.key()
-                    + " is registered by this client already (expected: one registration of each instance)");
-        }
-        return created;
-    }
-
-    private void removeRegistration(MaintainedRegistration registration) {
-        registrations.remove(registration.instance().key(), registration);
+        return registrations.announce(instance, parsed);
     }
 
     // ---- writes ---------------------------------------------------------------------------------------------------
@@ -332,30 +295,7 @@ final class GrpcClient implements MusterClient {
     public CompletableFuture<LookupResult> lookupAsync(LookupQuery query) {
         Objects.requireNonNull(query, "query");
         checkOpen();
-        long deadline = loop.nanoTime() + options.requestTimeout().toNanos();
-        PendingRead read = new PendingRead(MessageMapper.lookup(query, options.namespace()), deadline);
-        query.timeout().ifPresent(timeout -> endAfter(timeout, query.service(), read));
-        if (query.consistency().level() == Consistency.Level.LINEARIZABLE
-                && !read.request().hasAt()) {
-            session.read(read);
-        } else {
-            lookupAtAnyNode(read);
-        }
-        return Futures.forCaller(
-                read.answer(),
-                response -> MessageMapper.lookupResult(
-                        response, listCache.instances(read.request(), response.getInstancesList())));
-    }
-
-    private void endAfter(Duration timeout, String service, PendingRead read) {
-        EventLoop.Timer timer = loop.schedule(
-                timeout,
-                () -> read.answer()
-                        .completeExceptionally(new MusterException(
-                                MusterException.Reason.UNAVAILABLE,
-                                MusterException.Fate.NOT_APPLIED,
-                                "no list of " + service + " within " + timeout.toMillis() + " ms")));
-        Futures.whenDone(read.answer(), (answer, failure) -> timer.cancel());
+        return reads.lookup(query, session::read);
     }
 
     private CompletableFuture<String> fetchLeader(String node) {
@@ -363,18 +303,17 @@ final class GrpcClient implements MusterClient {
                 .thenApply(StatusResponse::getLeaderAddress);
     }
 
-    private void lookupAtAnyNode(PendingRead read) {
-        Futures.forward(calls.read(LOOKUP, read.request(), read.deadlineNanos()), read.answer());
-    }
-
     @Override
     public ServiceView view(String namespace, String service) {
         Objects.requireNonNull(namespace, "namespace");
         Objects.requireNonNull(service, "service");
         checkOpen();
-        String qualified = namespace.isEmpty() ? options.namespace() : namespace;
+        return view(namespace.isEmpty() ? options.namespace() : namespace, service, diskCache);
+    }
+
+    private LiveView view(String namespace, String service, @Nullable DiskCache cache) {
         LiveView view = new LiveView(
-                qualified, service, options.requestTimeout(), loop, blocking, callbacks, diskCache, this::removeView);
+                namespace, service, options.requestTimeout(), loop, blocking, callbacks, cache, this::removeView);
         loop.execute(() -> watchStream.add(view));
         return view;
     }
@@ -384,12 +323,18 @@ final class GrpcClient implements MusterClient {
     }
 
     @Override
+    public Explanations explain(LookupQuery query) {
+        Objects.requireNonNull(query, "query");
+        checkOpen();
+        return reads.explain(query);
+    }
+
+    @Override
     public Stream<ServiceSummary> services(String namespace, Consistency consistency) {
         Objects.requireNonNull(namespace, "namespace");
         Objects.requireNonNull(consistency, "consistency");
         checkOpen();
-        return ServicePages.stream(token ->
-                fetchServices(MessageMapper.listServices(namespace, consistency, ServicePages.PAGE_SIZE, token)));
+        return reads.services(namespace, consistency);
     }
 
     @Override
@@ -398,21 +343,7 @@ final class GrpcClient implements MusterClient {
         Objects.requireNonNull(consistency, "consistency");
         Objects.requireNonNull(moment, "moment");
         checkOpen();
-        ListServicesRequest.Builder next =
-                MessageMapper.listServices(namespace, consistency, ServicePages.PAGE_SIZE, "").toBuilder()
-                        .setAt(MessageMapper.moment(moment));
-        return ServicePages.stream(token -> {
-            ListServicesResponse page = fetchServices(next.setPageToken(token).build());
-            if (!page.getNextPageToken().isEmpty()) {
-                next.setAt(MessageMapper.moment(Moment.of(page.getHeader().getRevision())));
-            }
-            return page;
-        });
-    }
-
-    private ListServicesResponse fetchServices(ListServicesRequest request) {
-        checkOpen();
-        return blocking.awaitRead(calls.read(RegistryGrpc.getListServicesMethod(), request));
+        return reads.services(namespace, consistency, moment);
     }
 
     @Override
@@ -462,6 +393,35 @@ final class GrpcClient implements MusterClient {
         return keyspaces;
     }
 
+    // ---- locks ------------------------------------------------------------------------------------------------------
+
+    @Override
+    public MusterLock lock(LockRequest request) {
+        checkOpen();
+        return locks.lock(request);
+    }
+
+    @Override
+    public CompletableFuture<MusterLock> lockAsync(LockRequest request) {
+        checkOpen();
+        return locks.lockAsync(request);
+    }
+
+    @Override
+    public Stream<LockHolder> locks() {
+        return services(LockAttempt.NAMESPACE, Consistency.LINEARIZABLE)
+                .flatMap(service -> GrpcLocks.holder(lookup(LookupQuery.of(service.service())
+                        .namespace(LockAttempt.NAMESPACE)
+                        .id(LockAttempt.HOLDER)
+                        .withNotServing())));
+    }
+
+    @Override
+    public Election elect(String name, Candidate candidate) {
+        checkOpen();
+        return locks.elect(name, candidate);
+    }
+
     // ---- closing ----------------------------------------------------------------------------------------------------
 
     @Override
@@ -475,7 +435,7 @@ final class GrpcClient implements MusterClient {
     }
 
     private void endSession(CompletableFuture<Void> ended) {
-        List.copyOf(registrations.values()).forEach(MaintainedRegistration::clientClosed);
+        registrations.clientClosed();
         Duration timeout = session.isOpen() || options.requestTimeout().compareTo(DISCONNECTED_CLOSE_TIMEOUT) < 0
                 ? options.requestTimeout()
                 : DISCONNECTED_CLOSE_TIMEOUT;
@@ -487,7 +447,8 @@ final class GrpcClient implements MusterClient {
         CompletableFuture<Void> sessionEnded =
                 CompletableFuture.allOf(returnedKeys).thenCompose(nothing -> session.end());
         Futures.whenDone(
-                CompletableFuture.allOf(sessionEnded, listsWritten), (nothing, failure) -> ended.complete(null));
+                CompletableFuture.allOf(sessionEnded, listsWritten, locks.closeAsync()),
+                (nothing, failure) -> ended.complete(null));
         loop.schedule(timeout, () -> ended.complete(null));
     }
 

@@ -12,17 +12,18 @@ import dev.muster.client.MusterException.Reason;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.Subscription;
+import dev.muster.client.internal.DesiredInstance.Content;
+import dev.muster.client.internal.DesiredInstance.PendingUpdate;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.ReplacedInstance;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,15 +33,14 @@ import org.slf4j.LoggerFactory;
  * A registration that the client repeats whenever it is lost. Its state is confined to the event loop; other threads
  * read volatile copies.
  *
- * <p>It stores the instance as the registry last accepted it, and the updates made since. A new registration contains
- * both, so no update is lost and the latest values win. After a temporary refusal it retries with backoff. After
- * {@link Reason#FENCED} it stops permanently, because the newer process has priority.
+ * <p>{@link DesiredInstance} has the instance with its updates. After a temporary refusal the registration retries with
+ * backoff. After {@link Reason#FENCED} it stops permanently, because the newer process has priority.
  *
  * <p>It names the incarnation that it supersedes only within the history that assigned this incarnation. After a
  * restore, old incarnations are meaningless and the instance registers as a new one. A {@link Claim} that another
  * process stored can provide the initial incarnation.
  */
-final class MaintainedRegistration implements Registration, Session.Listener {
+final class MaintainedRegistration implements Registration, SessionListener {
     private static final Logger LOG = LoggerFactory.getLogger(MaintainedRegistration.class);
 
     /** The pause before another attempt when only an operator can change the answer. */
@@ -57,8 +57,7 @@ final class MaintainedRegistration implements Registration, Session.Listener {
 
     private final CompletableFuture<Registration> acceptance = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final List<PendingUpdate> pendingUpdates = new ArrayList<>();
-    private ServiceInstance acceptedInstance;
+    private final DesiredInstance desired;
     private boolean wasAccepted;
     /** Whether the registry may still have the instance of a refused session, until the lease ends. */
     private boolean isLeftBehind;
@@ -67,13 +66,9 @@ final class MaintainedRegistration implements Registration, Session.Listener {
     private @Nullable PendingWrite pendingRegistration;
     private EventLoop.@Nullable Timer retryTimer;
 
-    private volatile ServiceInstance desired;
     private volatile State state = State.REGISTERING;
     private volatile Claim claim;
     private volatile @Nullable MusterException problem;
-
-    /** An update that the registry has not accepted yet. */
-    private record PendingUpdate(InstanceUpdate update, CompletableFuture<Void> applied) {}
 
     MaintainedRegistration(
             Change.Register change,
@@ -86,8 +81,7 @@ final class MaintainedRegistration implements Registration, Session.Listener {
             Executor callbacks,
             Consumer<MaintainedRegistration> onEnd) {
         this.key = change.key();
-        this.acceptedInstance = change.instance();
-        this.desired = change.instance();
+        this.desired = new DesiredInstance(change.instance());
         this.claim = claim;
         this.loop = loop;
         this.blocking = blocking;
@@ -113,7 +107,7 @@ final class MaintainedRegistration implements Registration, Session.Listener {
 
     @Override
     public ServiceInstance instance() {
-        return desired;
+        return desired.value();
     }
 
     @Override
@@ -146,7 +140,8 @@ final class MaintainedRegistration implements Registration, Session.Listener {
         Objects.requireNonNull(update, "update");
         if (update.weight().isPresent() && update.weight().getAsInt() == 0) {
             throw new IllegalArgumentException("weight of " + key
-                    + ": 0 (expected: 1 to 65535, since it may have to be registered again; make it DRAINING instead)");
+                    + ": 0 (expected: 1 to 65535, since it may have to be registered again; set its status to"
+                    + " DRAINING instead)");
         }
         CompletableFuture<Void> applied = new CompletableFuture<>();
         loop.execute(() -> addUpdate(new PendingUpdate(update, applied)));
@@ -253,17 +248,17 @@ final class MaintainedRegistration implements Registration, Session.Listener {
         cancelRetry();
         int thisAttempt = ++attempt;
         cancelUnsentRegistration();
-        SentRegistration sent = new SentRegistration();
+        AtomicReference<Content> sent = new AtomicReference<>(desired.content());
         PendingWrite write = session.submit(PendingWrite.withoutDeadline(history -> {
-            sent.instance = desired;
-            sent.updates = List.copyOf(pendingUpdates);
-            return registration(sent.instance, history);
+            // Updates that were made until now are part of it.
+            sent.set(desired.content());
+            return registration(desired.value(), history);
         }));
         pendingRegistration = write;
         Futures.whenDone(write.answer(), (result, failure) -> {
             if (thisAttempt == attempt) {
                 pendingRegistration = null;
-                registrationAnswered(sent, result, failure);
+                registrationAnswered(Objects.requireNonNull(sent.get()), result, failure);
             }
         });
     }
@@ -274,7 +269,7 @@ final class MaintainedRegistration implements Registration, Session.Listener {
                 .setRegister(MessageMapper.register(new Change.Register(instance, supersedes), options.namespace()));
     }
 
-    private void registrationAnswered(SentRegistration sent, @Nullable Result result, @Nullable Throwable failure) {
+    private void registrationAnswered(Content sent, @Nullable Result result, @Nullable Throwable failure) {
         if (result != null) {
             registrationAccepted(sent, result.getRegister());
         } else if (state == State.CLOSED) {
@@ -284,26 +279,25 @@ final class MaintainedRegistration implements Registration, Session.Listener {
         }
     }
 
-    private void registrationAccepted(SentRegistration sent, RegisterResponse response) {
+    private void registrationAccepted(Content sent, RegisterResponse response) {
         claim = new Claim(session.history(), response.getIncarnation());
         isLeftBehind = false;
         if (state == State.CLOSED) {
             deregister();
             return;
         }
-        acceptedInstance = sent.instance;
+        desired.accepted(sent);
         wasAccepted = true;
         problem = null;
         backoff.reset();
-        pendingUpdates.removeAll(sent.updates);
         setState(State.REGISTERED);
         LOG.info("{} is registered as incarnation {}", key, claim.incarnation());
-        sent.updates.forEach(pending -> pending.applied.complete(null));
+        sent.updates().forEach(update -> update.applied().complete(null));
         acceptance.complete(this);
-        List.copyOf(pendingUpdates).forEach(this::sendUpdate);
+        desired.updates().forEach(this::sendUpdate);
     }
 
-    private void registrationRefused(SentRegistration sent, MusterException refusal) {
+    private void registrationRefused(Content sent, MusterException refusal) {
         MusterException previous = problem;
         problem = refusal;
         boolean permanent = refusal.reason() == Reason.INVALID
@@ -313,8 +307,8 @@ final class MaintainedRegistration implements Registration, Session.Listener {
             terminate(State.FENCED, refusal);
         } else if (permanent && !wasAccepted) {
             terminate(State.REFUSED, refusal);
-        } else if (permanent && !sent.updates.isEmpty()) {
-            sent.updates.forEach(pending -> discard(pending, refusal));
+        } else if (permanent && !sent.updates().isEmpty()) {
+            sent.updates().forEach(update -> desired.discard(update, refusal));
             register();
         } else {
             if (previous == null || previous.reason() != refusal.reason()) {
@@ -329,21 +323,22 @@ final class MaintainedRegistration implements Registration, Session.Listener {
 
     private void addUpdate(PendingUpdate pending) {
         if (state.isFinal()) {
-            pending.applied.completeExceptionally(new MusterException(
-                    Reason.INVALID, Fate.NOT_APPLIED, "update of " + key + ": its registration is " + state));
+            pending.applied()
+                    .completeExceptionally(new MusterException(
+                            Reason.INVALID, Fate.NOT_APPLIED, "update of " + key + ": its registration is " + state));
             return;
         }
-        pendingUpdates.add(pending);
-        desired = pending.update.applyTo(desired);
+        desired.add(pending);
         EventLoop.Timer timer = loop.schedule(
                 options.requestTimeout(),
-                () -> pending.applied.completeExceptionally(new MusterException(
-                        Reason.UNKNOWN_OUTCOME,
-                        Fate.UNKNOWN,
-                        "no answer to the update of " + key + " within "
-                                + options.requestTimeout().toMillis()
-                                + " ms; the client keeps it and sends it again if necessary")));
-        Futures.whenDone(pending.applied, (nothing, failure) -> timer.cancel());
+                () -> pending.applied()
+                        .completeExceptionally(new MusterException(
+                                Reason.UNKNOWN_OUTCOME,
+                                Fate.UNKNOWN,
+                                "no answer to the update of " + key + " within "
+                                        + options.requestTimeout().toMillis()
+                                        + " ms; the client keeps it and sends it again if necessary")));
+        Futures.whenDone(pending.applied(), (nothing, failure) -> timer.cancel());
         if (state == State.REGISTERED) {
             sendUpdate(pending);
         }
@@ -351,7 +346,7 @@ final class MaintainedRegistration implements Registration, Session.Listener {
 
     private void sendUpdate(PendingUpdate pending) {
         int thisAttempt = attempt;
-        Change.Update update = new Change.Update(key, pending.update, claim.incarnation(), 0);
+        Change.Update update = new Change.Update(key, pending.update(), claim.incarnation(), 0);
         Futures.whenDone(write(update), (result, failure) -> {
             if (thisAttempt == attempt && !state.isFinal()) {
                 updateAnswered(pending, failure);
@@ -361,27 +356,14 @@ final class MaintainedRegistration implements Registration, Session.Listener {
 
     private void updateAnswered(PendingUpdate pending, @Nullable Throwable failure) {
         if (failure == null) {
-            pendingUpdates.remove(pending);
-            acceptedInstance = pending.update.applyTo(acceptedInstance);
-            pending.applied.complete(null);
+            desired.applied(pending);
         } else if (failure instanceof MusterException refusal) {
             switch (refusal.reason()) {
                 case FENCED -> terminate(State.FENCED, refusal);
                 case NOT_FOUND, CONFLICT, LEASE_UNKNOWN -> register();
-                default -> discard(pending, refusal);
+                default -> desired.discard(pending, refusal);
             }
         }
-    }
-
-    /** Removes an update that the registry has refused, so that later registrations do not contain it. */
-    private void discard(PendingUpdate pending, MusterException refusal) {
-        pendingUpdates.remove(pending);
-        ServiceInstance instance = acceptedInstance;
-        for (PendingUpdate other : pendingUpdates) {
-            instance = other.update.applyTo(instance);
-        }
-        desired = instance;
-        pending.applied.completeExceptionally(refusal);
     }
 
     // ---- closing ----------------------------------------------------------------------------------------------------
@@ -461,7 +443,7 @@ final class MaintainedRegistration implements Registration, Session.Listener {
     }
 
     private void terminate(State last, MusterException cause) {
-        LOG.warn("{} is {} and will not be registered again: {}", key, last, cause.getMessage());
+        LOG.warn("{} is {}, and this registration has ended: {}", key, last, cause.getMessage());
         setFinalState(last, cause);
         end();
     }
@@ -469,9 +451,7 @@ final class MaintainedRegistration implements Registration, Session.Listener {
     private void setFinalState(State last, MusterException cause) {
         cancelRetry();
         setState(last);
-        List<PendingUpdate> unanswered = List.copyOf(pendingUpdates);
-        pendingUpdates.clear();
-        unanswered.forEach(pending -> pending.applied.completeExceptionally(cause));
+        desired.end(cause);
         acceptance.completeExceptionally(cause);
     }
 
@@ -495,11 +475,5 @@ final class MaintainedRegistration implements Registration, Session.Listener {
             retryTimer.cancel();
             retryTimer = null;
         }
-    }
-
-    /** The content of a registration request, recorded when the request is encoded. */
-    private static final class SentRegistration {
-        private ServiceInstance instance = ServiceInstance.of("", "");
-        private List<PendingUpdate> updates = List.of();
     }
 }

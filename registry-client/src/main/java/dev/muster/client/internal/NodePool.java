@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal;
 
+import dev.muster.address.HostResolver;
 import dev.muster.client.MusterException;
 import dev.muster.client.internal.ErrorMapper.CallFailure;
 import io.grpc.Channel;
@@ -141,8 +142,7 @@ final class NodePool {
      */
     void leaderReported(String address) {
         reportedLeader = address;
-        boolean known = addresses.contains(address);
-        String usable = known && !isAvoided(address) ? address : "";
+        String usable = isUsable(address) ? address : "";
         if (!leader.equals(usable)) {
             String previous = leader;
             leader = usable;
@@ -150,7 +150,7 @@ final class NodePool {
                 closeChannel(previous);
             }
         }
-        if (!known && !address.isEmpty()) {
+        if (!addresses.contains(address) && !address.isEmpty()) {
             refreshMembers.run();
         }
     }
@@ -158,6 +158,18 @@ final class NodePool {
     /** Returns the last reported leader, whether or not this client can reach it; empty if unknown. */
     String reportedLeader() {
         return reportedLeader;
+    }
+
+    /** Returns whether the node has answered this client, and is not being skipped. */
+    boolean isUsable(String address) {
+        return addresses.contains(address) && !isAvoided(address);
+    }
+
+    /** Selects this node for sessions while no usable leader is known. */
+    void preferForSessions(String address) {
+        if (addresses.contains(address)) {
+            leaderCandidate = address;
+        }
     }
 
     /** Adds a member that has answered at this address. */

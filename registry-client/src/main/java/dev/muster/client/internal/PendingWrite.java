@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal;
 
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
@@ -52,9 +54,21 @@ final class PendingWrite {
         return requestFactory == FILLER;
     }
 
-    /** Completes on the event loop with a successful result, or with a {@link dev.muster.client.MusterException}. */
+    /** Completes on the event loop with a successful result, or with a {@link MusterException}. */
     CompletableFuture<Result> answer() {
         return answer;
+    }
+
+    /** Ends the write without an answer. Its fate is unknown if it was sent. */
+    void fail(String reason) {
+        answer.completeExceptionally(
+                sendCount > 0
+                        ? new MusterException(
+                                MusterException.Reason.UNKNOWN_OUTCOME,
+                                Fate.UNKNOWN,
+                                reason + "; it may have been executed")
+                        : new MusterException(
+                                MusterException.Reason.UNAVAILABLE, Fate.NOT_APPLIED, reason + "; it was not sent"));
     }
 
     /** Returns whether the write is answered, cancelled or expired. */

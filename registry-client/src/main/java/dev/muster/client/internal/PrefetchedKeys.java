@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Fetching and closing are confined to the event loop; everything else is thread-safe.
  */
-final class PrefetchedKeys implements Keyspace, Session.Listener {
+final class PrefetchedKeys implements Keyspace, SessionListener {
     /** After these failures the same request may succeed a little later, in the next session. */
     private static final Set<Reason> TRANSIENT_REASONS = EnumSet.of(
             Reason.UNAVAILABLE, Reason.UNKNOWN_OUTCOME, Reason.SESSION_UNKNOWN, Reason.NOT_LEADER, Reason.STALE_TERM);
@@ -157,8 +157,7 @@ final class PrefetchedKeys implements Keyspace, Session.Listener {
             throw new MusterException(
                     Reason.UNAVAILABLE,
                     Fate.NOT_APPLIED,
-                    "no number of keyspace " + name + " came within " + limit.toMillis() + " ms"
-                            + session.lastErrorSuffix(),
+                    "no number of keyspace " + name + " within " + limit.toMillis() + " ms" + session.lastErrorSuffix(),
                     0,
                     e);
         } catch (ExecutionException e) {

@@ -25,6 +25,7 @@ final class ServiceListCopy {
     private long epochOrdinal;
     private long revision;
     private ByteString token = ByteString.EMPTY;
+    private int watches;
 
     /** The effect of a frame on the copy. */
     enum FrameResult {
@@ -70,6 +71,11 @@ final class ServiceListCopy {
         return epochOrdinal;
     }
 
+    /** Returns how many watches of the service the node had when it sent the last change; 0 if unknown. */
+    int watches() {
+        return watches;
+    }
+
     /** Returns all instances, ordered by id. */
     List<ServiceInstance> instances() {
         return List.copyOf(instances.values());
@@ -88,6 +94,7 @@ final class ServiceListCopy {
         epochOrdinal = header.getEpochOrdinal();
         revision = header.getRevision();
         token = snapshot.getResumeToken();
+        watches = snapshot.getWatches();
         return FrameResult.CHANGED;
     }
 
@@ -104,6 +111,7 @@ final class ServiceListCopy {
         }
         revision = header.getRevision();
         token = delta.getResumeToken();
+        watches = delta.getWatches();
         put(delta.getChangedList());
         delta.getRemovedList().forEach(instances::remove);
         return delta.getChangedCount() + delta.getRemovedCount() > 0 ? FrameResult.CHANGED : FrameResult.UNCHANGED;

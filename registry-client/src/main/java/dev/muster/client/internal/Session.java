@@ -5,7 +5,6 @@ import dev.muster.client.ClientOptions;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.internal.ErrorMapper.CallFailure;
-import dev.muster.encoded.v1.EncodedReply;
 import dev.muster.encoded.v1.EncodedServerFrame;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
@@ -14,19 +13,17 @@ import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
 import dev.muster.v1.ReplacedInstance;
 import dev.muster.v1.Request;
-import dev.muster.v1.Result;
 import dev.muster.v1.ServerHello;
+import dev.muster.v1.SessionsGrpc;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +50,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Silence.</b> The client sends a keep-alive at every third of the lease time. If the previous keep-alive is then
  * still unanswered and nothing else has arrived, it changes to another stream, with a third of the lease time left.
- * While an answer is due, {@link SilentLeaderProbe} asks other nodes much earlier whether there is a new leader.
+ * While an answer is due, {@link SilentLeaderProbe} asks other nodes much earlier whether there is a new leader, or
+ * whether only the connection is broken.
  */
 final class Session {
+    private static final MethodDescriptor<ClientFrame, EncodedServerFrame> OPEN =
+            MessageMapper.withResponseType(SessionsGrpc.getOpenMethod(), EncodedServerFrame.getDefaultInstance());
+
     static final Duration MIN_HELLO_TIMEOUT = Duration.ofMillis(500);
     static final Duration MAX_HELLO_TIMEOUT = Duration.ofSeconds(3);
 
@@ -68,32 +69,6 @@ final class Session {
             Reason.REASON_OUT_OF_SEQUENCE,
             Reason.REASON_STALE_TERM);
 
-    /** A component that depends on the session. Called on the event loop. */
-    interface Listener {
-        /** The session was lost, with everything registered in it. */
-        void sessionLost();
-
-        /** The registry acknowledged a keep-alive. */
-        default void keepAliveAcknowledged() {}
-
-        /** Returns whether the registry holds an instance for this listener, as far as known. */
-        default boolean isRegistered() {
-            return false;
-        }
-
-        /** Every node refuses the session of this client, whose lease will therefore expire. */
-        default void sessionRefused(MusterException refusal) {}
-
-        /** Another process replaced the given instance. */
-        default void instanceReplaced(ReplacedInstance instance) {}
-
-        /** Another process may have replaced an instance while there was no stream. */
-        default void verifyNotReplaced() {}
-
-        /** The client is closed, and there will be no further session. */
-        void clientClosed();
-    }
-
     private final EventLoop loop;
     private final NodePool nodePool;
     private final ConnectionMonitor monitor;
@@ -101,44 +76,26 @@ final class Session {
     private final ClientOptions options;
     private final Backoff backoff;
 
-    private final Queue<PendingWrite> writeInbox = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean drainScheduled = new AtomicBoolean();
+    private final Function<String, CompletableFuture<String>> fetchLeader;
 
-    private final Queue<PendingRead> readInbox = new ConcurrentLinkedQueue<>();
-    private final Consumer<PendingRead> readFallback;
-
-    private final WriteWindow writes = new WriteWindow();
-    private final SessionReads reads;
-    private final WriteTimeouts writeTimeouts;
+    private final SessionRequests requests;
     private final SilentLeaderProbe leaderProbe;
-    private final Set<Listener> listeners = new LinkedHashSet<>();
+    private final StreamFailures failures;
+    private final SessionLease lease;
+    private final Set<SessionListener> listeners = new LinkedHashSet<>();
 
     private Phase phase = Phase.IDLE;
-    private @Nullable SessionStream stream;
+    private @Nullable NodeStream<ClientFrame, EncodedServerFrame> stream;
     private EventLoop.@Nullable Timer retryTimer;
     private long id;
     private long generation;
-    private Duration ttl;
     private HistoryId history = HistoryId.NONE;
-    private SessionValidity validity = new SessionValidity(0, Duration.ZERO);
-    /** When the hello of the current stream was sent, by the loop's clock. */
-    private long helloNanos;
-    /** When the unacknowledged keep-alives of the current stream were sent, by the loop's clock. */
-    private final ArrayDeque<Long> unacknowledgedKeepAlives = new ArrayDeque<>();
-    /** Whether the last stream ended because the registry was missing a sequence. */
-    private boolean sequenceMissed;
-    /** Nodes that reported since the last success that the session belongs to another cluster. */
-    private final Set<String> foreignNodes = new HashSet<>();
-    /** The number of hellos that were refused for lack of permission since the last success. */
-    private int refusals;
 
     /**
      * Why the stream will be closed after its next keep-alive is acknowledged, which renews the lease; null if it will
      * not be.
      */
     private @Nullable Error errorAfterKeepAlive;
-    /** Why the last stream ended, for messages; empty after a success. */
-    private volatile String lastError = "";
     /** Whether the current stream was opened because the previous node named another leader. */
     private boolean redirected;
 
@@ -171,15 +128,26 @@ final class Session {
         this.loop = loop;
         this.nodePool = nodePool;
         this.monitor = monitor;
-        this.credentialExpiry = new CredentialExpiry(loop, Session::warnOfExpiry);
+        this.credentialExpiry = new CredentialExpiry(loop, CredentialExpiry::log);
         this.options = options;
         this.backoff = backoff;
-        this.ttl = options.sessionTtl();
-        this.writeTimeouts = new WriteTimeouts(loop, this::failExpired);
-        this.readFallback = readFallback;
-        this.reads = new SessionReads(loop, readTimeout, readFallback);
+        this.lease = new SessionLease(loop, options.sessionTtl());
+        this.failures = new StreamFailures(nodePool::addresses);
+        this.fetchLeader = fetchLeader;
+        this.requests = new SessionRequests(
+                loop, options.requestTimeout(), readTimeout, readFallback, failures::suffix, new RequestOwner());
         this.leaderProbe =
-                new SilentLeaderProbe(loop, nodePool::addresses, fetchLeader, this::isAnswerDue, this::moveToLeader);
+                new SilentLeaderProbe(loop, nodePool, fetchLeader, this::isAnswerDue, new SilentLeaderProbe.Moves() {
+                    @Override
+                    public void toLeader(String leader) {
+                        moveToLeader(leader);
+                    }
+
+                    @Override
+                    public void toForwardingNode(String node) {
+                        moveToForwardingNode(node);
+                    }
+                });
     }
 
     /** Opens the session before a write needs it. Thread-safe. */
@@ -193,25 +161,17 @@ final class Session {
 
     /** Submits a write. Thread-safe; the writes of one thread keep their order. */
     PendingWrite submit(PendingWrite write) {
-        writeInbox.add(write);
-        scheduleDrain();
+        requests.submit(write);
         return write;
     }
 
     /** Submits a lookup for the leader. This never opens a session. Thread-safe. */
     PendingRead read(PendingRead read) {
-        readInbox.add(read);
-        scheduleDrain();
+        requests.read(read);
         return read;
     }
 
-    private void scheduleDrain() {
-        if (drainScheduled.compareAndSet(false, true)) {
-            loop.execute(this::drainInboxes);
-        }
-    }
-
-    void addListener(Listener listener) {
+    void addListener(SessionListener listener) {
         if (phase == Phase.CLOSED) {
             listener.clientClosed();
         } else {
@@ -219,7 +179,7 @@ final class Session {
         }
     }
 
-    void removeListener(Listener listener) {
+    void removeListener(SessionListener listener) {
         listeners.remove(listener);
     }
 
@@ -233,13 +193,12 @@ final class Session {
      * Thread-safe.
      */
     String lastErrorSuffix() {
-        String known = lastError;
-        return known.isEmpty() ? "" : " (" + known + ")";
+        return failures.suffix();
     }
 
     /** Returns until when the current session certainly exists. */
     SessionValidity validity() {
-        return validity;
+        return lease.validity();
     }
 
     /** Returns the history to which the session belongs. */
@@ -249,8 +208,8 @@ final class Session {
 
     /** Closes the session at the registry after all submitted writes. Completes when that is answered. */
     CompletableFuture<Void> end() {
-        drainInboxes();
-        if (id == 0 && writes.isIdle()) {
+        acceptRequests();
+        if (id == 0 && requests.isIdle()) {
             return CompletableFuture.completedFuture(null);
         }
         PendingWrite last = PendingWrite.withoutDeadline(
@@ -260,50 +219,52 @@ final class Session {
 
     /** Releases everything. Unanswered requests fail. */
     void close() {
-        drainInboxes();
+        acceptRequests();
         phase = Phase.CLOSED;
         cancel(retryTimer);
-        writeTimeouts.clear();
         leaderProbe.close();
         credentialExpiry.close();
         monitor.closed(ConnectionMonitor.Stream.SESSION);
-        reads.close();
+        List<PendingWrite> unanswered = requests.close();
         if (stream != null) {
             stream.complete();
             stream = null;
         }
-        validity.invalidate();
-        List<PendingWrite> all = writes.sent();
-        all.addAll(writes.unsent());
-        writes.clear();
+        lease.lost();
         // A listener removes itself during the call.
-        List.copyOf(listeners).forEach(Listener::clientClosed);
-        all.forEach(write -> fail(write, "the client was closed before the registry answered"));
+        List.copyOf(listeners).forEach(SessionListener::clientClosed);
+        unanswered.forEach(write -> write.fail("the client was closed before the registry answered"));
     }
 
-    private void drainInboxes() {
-        drainScheduled.set(false);
-        for (PendingWrite write = writeInbox.poll(); write != null; write = writeInbox.poll()) {
-            enqueue(write);
-        }
-        for (PendingRead read = readInbox.poll(); read != null; read = readInbox.poll()) {
-            if (phase == Phase.OPEN) {
-                reads.add(read);
-            } else {
-                readFallback.accept(read);
-            }
-        }
-        if (phase == Phase.IDLE && !writes.isOutboxEmpty()) {
+    private void acceptRequests() {
+        requests.accept(phase == Phase.OPEN);
+        if (phase == Phase.IDLE && requests.hasUnsentWrites()) {
             connect();
         }
         sendPending();
     }
 
-    private void enqueue(PendingWrite write) {
-        if (phase == Phase.CLOSED) {
-            fail(write, "the client is closed");
-        } else if (writes.add(write)) {
-            writeTimeouts.add(write);
+    /** Learns from the answers to requests whether the stream and the session work. */
+    private final class RequestOwner implements SessionRequests.Owner {
+        @Override
+        public void requestsAdded() {
+            acceptRequests();
+        }
+
+        @Override
+        public void writeAnswered() {
+            resetFailures();
+        }
+
+        @Override
+        public void requestsRefused(Error error) {
+            if (error.getReason() == Reason.REASON_UNAVAILABLE && !lease.isAcknowledged()) {
+                // This state may last long, and repeat on each new stream. So the lease is renewed before the stream
+                // ends.
+                errorAfterKeepAlive = error;
+            } else {
+                endStream(error);
+            }
         }
     }
 
@@ -314,12 +275,16 @@ final class Session {
         phase = Phase.CONNECTING;
         String address = nodePool.leaderAddress();
         generation = id == 0 ? 1 : generation + 1;
-        helloNanos = loop.nanoTime();
-        unacknowledgedKeepAlives.clear();
+        lease.helloSent();
         errorAfterKeepAlive = null;
-        SessionStream opened = new SessionStream(loop, address, this::frameReceived, this::writable, this::streamEnded);
+        NodeStream<ClientFrame, EncodedServerFrame> opened =
+                new NodeStream<>(loop, address, this::frameReceived, this::streamEnded);
         stream = opened;
-        opened.open(nodePool.channel(address), hello(), helloTimeout());
+        opened.onWritable(this::sendPending);
+        opened.open(observer -> ClientCalls.asyncBidiStreamingCall(
+                nodePool.channel(address).newCall(OPEN, CallOptions.DEFAULT), observer));
+        opened.send(hello());
+        opened.expectFrameWithin(helloTimeout());
         leaderProbe.answerExpected(address);
     }
 
@@ -336,41 +301,38 @@ final class Session {
     }
 
     private Duration helloTimeout() {
-        Duration third = ttl.dividedBy(3);
+        Duration third = lease.ttl().dividedBy(3);
         return third.compareTo(MIN_HELLO_TIMEOUT) < 0
                 ? MIN_HELLO_TIMEOUT
                 : third.compareTo(MAX_HELLO_TIMEOUT) > 0 ? MAX_HELLO_TIMEOUT : third;
     }
 
-    private void frameReceived(SessionStream from, EncodedServerFrame frame) {
-        if (from != stream) {
-            return;
-        }
+    private void frameReceived(NodeStream<ClientFrame, EncodedServerFrame> from, EncodedServerFrame frame) {
+        lease.frameReceived();
         leaderProbe.messageReceived();
         if (frame.hasHello() && phase == Phase.CONNECTING) {
             helloReceived(from, frame.getHello());
         }
-        for (int i = 0; i < frame.getRepliesCount() && from == stream; i++) {
-            if (SessionReads.isLookupReply(frame.getReplies(i))) {
-                reads.replyReceived(frame.getReplies(i));
-            } else {
-                replyReceived(frame.getReplies(i));
-            }
+        for (int i = 0; i < frame.getRepliesCount() && from.isOpen(); i++) {
+            requests.replyReceived(frame.getReplies(i));
         }
         for (ReplacedInstance replaced : frame.getReplacedList()) {
             List.copyOf(listeners).forEach(listener -> listener.instanceReplaced(replaced));
         }
-        if (frame.hasKeepAlive() && from == stream) {
+        if (frame.hasKeepAlive() && from.isOpen()) {
             keepAliveAcknowledged(from, frame.getKeepAlive().getUnknownCount());
         }
-        if (frame.hasEnd() && from == stream) {
-            streamEnded(from, new CallFailure(frame.getEnd(), true, true));
+        if (frame.hasEnd()) {
+            from.fail(new CallFailure(frame.getEnd(), true, true));
+        } else if (phase == Phase.CONNECTING) {
+            from.expectFrameWithin(helloTimeout());
         }
-        writeTimeouts.removeAnswered();
+        from.requestNext();
+        requests.removeAnswered();
         sendPending();
     }
 
-    private void helloReceived(SessionStream from, ServerHello hello) {
+    private void helloReceived(NodeStream<ClientFrame, EncodedServerFrame> from, ServerHello hello) {
         if (id == 0) {
             LOG.info(
                     "session {} opened at node {} of cluster {}",
@@ -378,10 +340,9 @@ final class Session {
                     hello.getNode(),
                     hello.getClusterId());
         }
-        ttl = hello.getTtlMillis() == 0 ? ttl : Duration.ofMillis(hello.getTtlMillis());
         boolean resumed = hello.getSession() == id;
         if (!resumed) {
-            validity = new SessionValidity(helloNanos, ttl);
+            lease.granted(hello.getTtlMillis() == 0 ? lease.ttl() : Duration.ofMillis(hello.getTtlMillis()));
         }
         id = hello.getSession();
         history = new HistoryId(hello.getClusterId(), hello.getHeader().getEpochId());
@@ -393,27 +354,17 @@ final class Session {
             return;
         }
         phase = Phase.OPEN;
-        refusals = 0;
+        failures.accepted();
         monitor.works(ConnectionMonitor.Stream.SESSION, from.address());
         credentialExpiry.remains(hello.hasCredentialMillis() ? Duration.ofMillis(hello.getCredentialMillis()) : null);
-        from.cancelHelloTimer();
         sendKeepAlive(from);
         if (resumed && hello.hasInstances() && hello.getInstances() < registeredInstances()) {
-            List.copyOf(listeners).forEach(Listener::verifyNotReplaced);
+            List.copyOf(listeners).forEach(SessionListener::verifyNotReplaced);
         }
     }
 
-    private static void warnOfExpiry(Duration remaining) {
-        LOG.warn(
-                "the token or certificate of this client expires in {}; the registry will then refuse the client and"
-                        + " remove its instances (expected: a new one from an operator before that time)",
-                remaining.toHours() > 48
-                        ? remaining.toDays() + " days"
-                        : remaining.toMinutes() > 120 ? remaining.toHours() + " hours" : remaining.toSeconds() + " s");
-    }
-
     private long registeredInstances() {
-        return listeners.stream().filter(Listener::isRegistered).count();
+        return listeners.stream().filter(SessionListener::isRegistered).count();
     }
 
     /**
@@ -427,95 +378,40 @@ final class Session {
                 && leader.equals(nodePool.leaderAddress());
     }
 
-    private void replyReceived(EncodedReply reply) {
-        PendingWrite write = writes.unanswered(reply.getCorrelation());
-        if (write == null) {
-            return;
-        }
-        Result result = MessageMapper.result(reply);
-        Error error = result.getError();
-        if (!result.hasError()) {
-            writeExecuted(write, reply.getCorrelation());
-            write.answer().complete(result);
-        } else if (error.getReason() == Reason.REASON_UNAVAILABLE && !unacknowledgedKeepAlives.isEmpty()) {
-            // This state may last long, and repeat on each new stream. The lease has to be renewed before the stream is
-            // left.
-            errorAfterKeepAlive = error;
-        } else if (ErrorMapper.requiresResend(error.getReason())) {
-            endStream(error);
-        } else if (error.getReason() == Reason.REASON_SESSION_UNKNOWN) {
-            if (write.sendCount() == 1) {
-                writes.forget(reply.getCorrelation());
-                write.answer().completeExceptionally(ErrorMapper.exception(error));
-            }
-            endStream(error);
-        } else {
-            writeRefused(write, reply.getCorrelation(), error);
-        }
-    }
-
-    private void writeRefused(PendingWrite write, long sequence, Error error) {
-        boolean fillerDone = write.isFiller() && error.getReason() == Reason.REASON_INVALID;
-        if (fillerDone || ErrorMapper.isFinalOutcome(error.getReason())) {
-            writeExecuted(write, sequence);
-        } else {
-            resetFailures();
-            writes.refused(sequence, write);
-        }
-        if (!write.isFiller()) {
-            write.answer().completeExceptionally(ErrorMapper.exception(error));
-        }
-    }
-
-    private void writeExecuted(PendingWrite write, long sequence) {
-        resetFailures();
-        writes.executed(sequence, write);
-    }
-
     private void endStream(Error error) {
         if (stream != null) {
-            streamEnded(stream, new CallFailure(error, true, true));
+            stream.fail(new CallFailure(error, true, true));
         }
     }
 
     private void resetFailures() {
         backoff.reset();
-        lastError = "";
+        failures.clear();
+        leaderProbe.progressMade();
         redirected = false;
-        sequenceMissed = false;
-        foreignNodes.clear();
     }
 
-    private void streamEnded(SessionStream from, CallFailure failure) {
-        if (from != stream) {
-            return;
-        }
+    private void streamEnded(NodeStream<ClientFrame, EncodedServerFrame> from, CallFailure failure) {
         LOG.debug("session {}: the stream to {} ended: {}", id, from.address(), failure.error());
-        lastError = failure.describe(from.address());
-        from.cancel();
+        failures.add(from.address(), failure);
         stream = null;
-        reads.redirectAll();
+        requests.streamEnded();
         reportFailure(from.address(), failure);
         monitor.failed(ConnectionMonitor.Stream.SESSION, from.address(), failure);
         // The end of an open stream may only mean that its token is older than the one of the next stream.
-        boolean refused = phase == Phase.CONNECTING
-                && failure.isRefusal()
-                && ++refusals >= nodePool.addresses().size();
+        boolean refused = phase == Phase.CONNECTING && failure.isRefusal() && failures.isRefusedEverywhere();
         phase = Phase.BACKING_OFF;
         retryTimer = loop.schedule(nextPause(), this::connect);
-        if (endsSession(failure.error().getReason())) {
+        if (failures.endSession(failure.error().getReason())) {
             loseSession(failure.error());
-        } else {
-            writes.resendAll();
-            if (refused) {
-                MusterException refusal = failure.exception(from.address());
-                List.copyOf(listeners).forEach(listener -> listener.sessionRefused(refusal));
-            }
+        } else if (refused) {
+            MusterException refusal = failure.exception(from.address());
+            List.copyOf(listeners).forEach(listener -> listener.sessionRefused(refusal));
         }
     }
 
     private boolean isAnswerDue() {
-        return phase == Phase.CONNECTING || (phase == Phase.OPEN && !(writes.isAllAnswered() && reads.isAllAnswered()));
+        return phase == Phase.CONNECTING || (phase == Phase.OPEN && !requests.isAllAnswered());
     }
 
     /** Moves the session to the node at this address, which may be the new leader. */
@@ -527,17 +423,26 @@ final class Session {
         }
     }
 
+    private void moveToForwardingNode(String node) {
+        NodeStream<ClientFrame, EncodedServerFrame> silent = stream;
+        if (silent != null) {
+            silent.fail(unanswered("no answer from " + silent.address() + ", while " + node + " knows a leader"));
+            nodePool.preferForSessions(node);
+        }
+    }
+
+    private static CallFailure unanswered(String message) {
+        return new CallFailure(ErrorMapper.error(Reason.REASON_UNAVAILABLE, message), false, true);
+    }
+
     /** Limits the pause, because the lease has to be renewed in time. */
     private Duration nextPause() {
         Duration pause = backoff.next();
-        Duration max = ttl.dividedBy(4);
+        Duration max = lease.ttl().dividedBy(4);
         return pause.compareTo(max) < 0 ? pause : max;
     }
 
     private void reportFailure(String address, CallFailure failure) {
-        if (failure.error().getReason() == Reason.REASON_WRONG_CLUSTER) {
-            foreignNodes.add(address);
-        }
         if (!failure.answered()) {
             nodePool.connectionFailed(address, failure);
         } else if (!SESSION_ERRORS.contains(failure.error().getReason())) {
@@ -546,60 +451,38 @@ final class Session {
         }
     }
 
-    /**
-     * Returns whether the session is lost. If a sequence is missing twice in a row although all writes were sent again,
-     * it cannot be recovered. Another cluster is accepted only if all nodes report it, because a single address may
-     * belong to a node of another cluster.
-     */
-    private boolean endsSession(Reason cause) {
-        boolean missedTwice = cause == Reason.REASON_OUT_OF_SEQUENCE && sequenceMissed;
-        sequenceMissed = cause == Reason.REASON_OUT_OF_SEQUENCE;
-        return missedTwice || cause == Reason.REASON_SESSION_UNKNOWN || foreignNodes.containsAll(nodePool.addresses());
-    }
-
     private void loseSession(Error cause) {
         if (id != 0) {
             LOG.info("session {} is lost: {}", id, cause.getMessage());
         }
         id = 0;
         generation = 0;
-        validity.invalidate();
-        sequenceMissed = false;
-        foreignNodes.clear();
-        List<PendingWrite> sent = writes.sent();
-        List<PendingWrite> unsent = writes.unsent();
-        writes.clear();
-        // A listener may remove itself during the call.
-        List.copyOf(listeners).forEach(Listener::sessionLost);
-        drainInboxes();
-        writes.addUnsent(unsent);
-        if (writes.isOutboxEmpty() && listeners.isEmpty()) {
+        lease.lost();
+        failures.sessionLost();
+        List<PendingWrite> sent = requests.sessionLost(() -> {
+            // A listener may remove itself during the call.
+            List.copyOf(listeners).forEach(SessionListener::sessionLost);
+            acceptRequests();
+        });
+        if (!requests.hasUnsentWrites() && listeners.isEmpty()) {
             cancel(retryTimer);
             phase = Phase.IDLE;
             monitor.closed(ConnectionMonitor.Stream.SESSION);
         }
-        sent.forEach(write -> fail(write, "the session ended before the registry answered"));
+        sent.forEach(write -> write.fail("the session ended before the registry answered"));
     }
 
     // ---- sending ----------------------------------------------------------------------------------------------------
 
-    private void writable(SessionStream from) {
-        if (from == stream) {
-            sendPending();
-        }
-    }
-
     private void sendPending() {
-        SessionStream to = stream;
+        NodeStream<ClientFrame, EncodedServerFrame> to = stream;
         if (phase != Phase.OPEN || to == null) {
             return;
         }
         boolean answerWasDue = isAnswerDue();
         while (to.isReady()) {
             ClientFrame.Builder frame = ClientFrame.newBuilder();
-            writes.fill(frame, history);
-            reads.fill(frame);
-            if (frame.getRequestsCount() == 0) {
+            if (!requests.fill(frame, history)) {
                 return;
             }
             to.send(frame.build());
@@ -612,74 +495,54 @@ final class Session {
 
     // ---- keep-alives ------------------------------------------------------------------------------------------------
 
-    private void sendKeepAlive(SessionStream to) {
+    private void sendKeepAlive(NodeStream<ClientFrame, EncodedServerFrame> to) {
         if (to != stream || phase != Phase.OPEN) {
             return;
         }
-        if (to.isSilent()) {
-            streamEnded(
-                    to,
-                    new CallFailure(
-                            ErrorMapper.error(
-                                    Reason.REASON_UNAVAILABLE,
-                                    "no answer from " + to.address() + " for "
-                                            + ttl.dividedBy(3).toMillis() + " ms"),
-                            false,
-                            true));
+        Duration interval = lease.ttl().dividedBy(3);
+        if (lease.isSilent()) {
+            to.fail(unanswered("no answer from " + to.address() + " for " + interval.toMillis() + " ms"));
             return;
         }
-        unacknowledgedKeepAlives.add(loop.nanoTime());
-        to.sendKeepAlive(ClientFrame.newBuilder()
+        lease.keepAliveSent();
+        to.send(ClientFrame.newBuilder()
                 .setKeepAlive(true)
-                .setAckBelow(writes.ackBelow())
+                .setAckBelow(requests.ackBelow())
                 .build());
-        loop.schedule(ttl.dividedBy(3), () -> sendKeepAlive(to));
+        loop.schedule(interval, () -> sendKeepAlive(to));
     }
 
-    private void keepAliveAcknowledged(SessionStream from, int unknownLeases) {
+    private void keepAliveAcknowledged(NodeStream<ClientFrame, EncodedServerFrame> from, int unknownLeases) {
         if (unknownLeases > 0) {
-            streamEnded(
-                    from,
-                    new CallFailure(
-                            ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, "the lease of session " + id + " ended"),
-                            true,
-                            true));
+            endStream(ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, "the lease of session " + id + " ended"));
             return;
         }
-        if (writes.isAllAnswered()) {
+        if (requests.areWritesAnswered()) {
             // While writes are unanswered, only their answers prove that the stream works.
             resetFailures();
         }
-        Long sent = unacknowledgedKeepAlives.poll();
-        if (sent != null) {
-            validity.extend(sent, ttl);
-            listeners.forEach(Listener::keepAliveAcknowledged);
+        if (lease.acknowledged()) {
+            listeners.forEach(SessionListener::keepAliveAcknowledged);
         }
         if (errorAfterKeepAlive != null) {
             endStream(errorAfterKeepAlive);
+        } else {
+            returnToLeader(from);
         }
     }
 
-    private void failExpired(List<PendingWrite> expired) {
-        String message =
-                "no answer from the registry within " + options.requestTimeout().toMillis() + " ms" + lastErrorSuffix();
-        expired.forEach(write -> fail(write, message));
-        writes.removeCancelled();
-    }
-
-    private static void fail(PendingWrite write, String message) {
-        boolean sent = write.sendCount() > 0;
-        write.answer()
-                .completeExceptionally(
-                        sent
-                                ? new MusterException(
-                                        MusterException.Reason.UNKNOWN_OUTCOME,
-                                        Fate.UNKNOWN,
-                                        message + "; it may be done")
-                                : new MusterException(
-                                        MusterException.Reason.UNAVAILABLE,
-                                        Fate.NOT_APPLIED,
-                                        message + "; it was not sent"));
+    /** Leaves a node that only forwards the session as soon as the leader can be reached again. */
+    private void returnToLeader(NodeStream<ClientFrame, EncodedServerFrame> from) {
+        String leader = nodePool.reportedLeader();
+        if (!leader.equals(from.address()) && nodePool.isUsable(leader)) {
+            Futures.whenDone(
+                    fetchLeader.apply(leader),
+                    (named, failure) -> loop.execute(() -> {
+                        if (from == stream && leader.equals(named)) {
+                            moveToLeader(leader);
+                        }
+                    }));
+        }
     }
 
     private static void cancel(EventLoop.@Nullable Timer timer) {

@@ -9,7 +9,7 @@ import javax.net.ssl.SSLException;
 /** Explains why a client and a node could not connect because of TLS. Stateless. */
 final class TlsFailure {
     private static final String FILES = "--cacert, --cert and --key, or MUSTER_CACERT, MUSTER_CERT and MUSTER_KEY, or"
-            + " MusterClient.Builder#tls";
+            + " MusterClient.Builder#tls, or muster.tls with Spring";
 
     /** In the message of Netty when the other side answers HTTP/2 with a TLS alert. */
     private static final String TLS_ALERT = "not SETTINGS. Hex dump for first 5 bytes: 1503";
@@ -36,7 +36,7 @@ final class TlsFailure {
             if (cause instanceof CertificateException) {
                 return Optional.of("the certificate of the node is not accepted: " + cause.getMessage()
                         + " (expected: one that is valid and signed by an authority in --cacert, MUSTER_CACERT or the"
-                        + " files of MusterClient.Builder#tls)");
+                        + " files of MusterClient.Builder#tls, or in muster.tls.ca with Spring)");
             }
             if (cause instanceof SSLException failure) {
                 explanation = Optional.of(explain(String.valueOf(failure.getMessage())));

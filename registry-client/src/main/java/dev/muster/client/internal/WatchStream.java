@@ -17,8 +17,6 @@ import dev.muster.v1.WatchHello;
 import dev.muster.v1.WatchRequest;
 import dev.muster.v1.WatchResponse;
 import dev.muster.v1.WatchSnapshot;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -135,38 +133,34 @@ final class WatchStream {
             retryTimer = null;
         }
         if (stream != null) {
-            stream.cancel();
+            stream.node.cancel();
             stream = null;
         }
     }
 
     private void connect() {
         retryTimer = null;
-        Stream next = new Stream(nodePool.readAddress());
+        Stream next = new Stream();
         stream = next;
         next.open();
     }
 
-    private void streamEnded(Stream from, CallFailure failure) {
-        if (from != stream) {
-            return;
-        }
-        LOG.debug("the watch stream to {} ended: {}", from.address, failure.error());
-        from.cancel();
+    private void streamEnded(NodeStream<WatchRequest, WatchResponse> from, CallFailure failure) {
+        LOG.debug("the watch stream to {} ended: {}", from.address(), failure.error());
         stream = null;
         if (failure.answered()) {
-            nodePool.requestRefused(from.address);
+            nodePool.requestRefused(from.address());
         } else {
-            nodePool.connectionFailed(from.address, failure);
+            nodePool.connectionFailed(from.address(), failure);
         }
         if (failure.error().getReason() == Reason.REASON_WRONG_CLUSTER
                 && ++wrongClusterCount >= nodePool.addresses().size()) {
             forgetCluster();
         }
         failures++;
-        problem = failure.exception(from.address);
+        problem = failure.exception(from.address());
         views.forEach(view -> view.setProblem(problem));
-        monitor.failed(ConnectionMonitor.Stream.VIEWS, from.address, failure);
+        monitor.failed(ConnectionMonitor.Stream.VIEWS, from.address(), failure);
         if (allNodesFailed()) {
             views.forEach(LiveView::loadFromDisk);
         }
@@ -192,29 +186,22 @@ final class WatchStream {
         problem = null;
     }
 
-    /** One stream to one node. */
-    private final class Stream implements ClientResponseObserver<WatchRequest, WatchResponse> {
-        private final String address;
+    /** One stream to one node, with its subscriptions. */
+    private final class Stream {
+        private final NodeStream<WatchRequest, WatchResponse> node =
+                new NodeStream<>(loop, nodePool.readAddress(), this::frameReceived, WatchStream.this::streamEnded);
         private final Map<Long, LiveView> viewsByWatchId = new HashMap<>();
         private final Map<LiveView, Long> watchIds = new LinkedHashMap<>();
         private final Set<LiveView> startedViews = new LinkedHashSet<>();
-        private @Nullable ClientCallStreamObserver<WatchRequest> call;
         private long nextWatch = 1;
-        private long lastFrameNanos = loop.nanoTime();
-        private boolean helloReceived;
-        private boolean ended;
-
-        Stream(String address) {
-            this.address = address;
-        }
 
         void open() {
-            WatchGrpc.newStub(nodePool.channel(address)).open(this);
+            node.open(observer ->
+                    WatchGrpc.newStub(nodePool.channel(node.address())).open(observer));
             send(WatchRequest.newBuilder()
                     .setHello(WatchHello.newBuilder().setClientName(clientName).setClusterId(clusterId)));
             views.forEach(this::subscribe);
-            loop.schedule(HELLO_TIMEOUT, this::checkHello);
-            loop.schedule(SILENCE_TIMEOUT, this::checkSilence);
+            node.expectFrameWithin(HELLO_TIMEOUT);
         }
 
         void subscribe(LiveView view) {
@@ -240,72 +227,36 @@ final class WatchStream {
             }
         }
 
-        void cancel() {
-            if (!ended && call != null) {
-                ended = true;
-                call.cancel("the views continue in another stream, or are closed", null);
-            }
-        }
-
         private void send(WatchRequest.Builder request) {
-            if (!ended && call != null) {
-                call.onNext(request.build());
-            }
+            node.send(request.build());
         }
 
-        private void checkHello() {
-            if (!ended && !helloReceived) {
-                reportSilence(HELLO_TIMEOUT);
-            }
-        }
-
-        private void checkSilence() {
-            if (ended) {
-                return;
-            }
-            Duration remaining = SILENCE_TIMEOUT.minusNanos(loop.nanoTime() - lastFrameNanos);
-            if (remaining.isZero() || remaining.isNegative()) {
-                reportSilence(SILENCE_TIMEOUT);
-            } else {
-                loop.schedule(remaining, this::checkSilence);
-            }
-        }
-
-        private void reportSilence(Duration time) {
-            Error error = ErrorMapper.error(
-                    Reason.REASON_UNAVAILABLE, "nothing from " + address + " for " + time.toMillis() + " ms");
-            streamEnded(this, new CallFailure(error, false, true));
-        }
-
-        private void frameReceived(WatchResponse response) {
-            if (ended) {
-                return;
-            }
-            lastFrameNanos = loop.nanoTime();
+        private void frameReceived(NodeStream<WatchRequest, WatchResponse> from, WatchResponse response) {
             switch (response.getResponseCase()) {
                 case HELLO -> helloReceived(response.getHello().getClusterId());
                 case SNAPSHOT -> snapshot(response.getSnapshot());
                 case DELTA -> delta(response.getDelta());
                 case PROGRESS -> progress(response.getProgress().getHeader());
                 case ERROR -> subscriptionRefused(response.getError());
-                case RESPONSE_NOT_SET -> LOG.debug("{} sent a frame of an unknown type", address);
+                case RESPONSE_NOT_SET -> LOG.debug("{} sent a frame of an unknown type", from.address());
             }
-            if (!ended && call != null) {
-                call.request(1);
-            }
+            from.expectFrameWithin(SILENCE_TIMEOUT);
+            from.requestNext();
+        }
+
+        private void fail(Error error) {
+            node.fail(new CallFailure(error, true, true));
         }
 
         private void helloReceived(String cluster) {
-            helloReceived = true;
             if (!clusterId.isEmpty() && !clusterId.equals(cluster)) {
-                Error error = ErrorMapper.error(
+                fail(ErrorMapper.error(
                         Reason.REASON_WRONG_CLUSTER,
-                        "cluster at " + address + ": " + cluster + " (expected: " + clusterId + ")");
-                streamEnded(this, new CallFailure(error, true, true));
+                        "cluster at " + node.address() + ": " + cluster + " (expected: " + clusterId + ")"));
                 return;
             }
             clusterId = cluster;
-            monitor.works(ConnectionMonitor.Stream.VIEWS, address);
+            monitor.works(ConnectionMonitor.Stream.VIEWS, node.address());
         }
 
         private void snapshot(WatchSnapshot snapshot) {
@@ -338,7 +289,7 @@ final class WatchStream {
             }
             startedViews.add(view);
             if (result == FrameResult.STALE) {
-                LOG.debug("{} sent an outdated frame for the view of {}", address, view.service());
+                LOG.debug("{} sent an outdated frame for the view of {}", node.address(), view.service());
             } else {
                 view.frameApplied(result, header);
             }
@@ -350,7 +301,7 @@ final class WatchStream {
             if (view == null || ErrorMapper.isTransient(error.getReason())) {
                 // The node cannot serve this view now, and probably not the others either. Another node resumes all of
                 // them.
-                streamEnded(this, new CallFailure(error, true, true));
+                fail(error);
                 return;
             }
             watchIds.remove(view);
@@ -364,7 +315,11 @@ final class WatchStream {
                 if (view.problem()
                         .filter(known -> known.reason() == denied.reason())
                         .isEmpty()) {
-                    LOG.warn("{} refused the view of {}; retrying: {}", address, view.service(), error.getMessage());
+                    LOG.warn(
+                            "{} refused the view of {}; retrying: {}",
+                            node.address(),
+                            view.service(),
+                            error.getMessage());
                 }
                 view.setProblem(denied);
                 loop.schedule(RESUBSCRIBE_PAUSE, () -> resubscribe(view));
@@ -372,33 +327,9 @@ final class WatchStream {
         }
 
         private void resubscribe(LiveView view) {
-            if (!ended && views.contains(view) && !watchIds.containsKey(view)) {
+            if (node.isOpen() && views.contains(view) && !watchIds.containsKey(view)) {
                 subscribe(view);
             }
-        }
-
-        @Override
-        public void beforeStart(ClientCallStreamObserver<WatchRequest> started) {
-            call = started;
-            started.disableAutoRequestWithInitial(1);
-        }
-
-        @Override
-        public void onNext(WatchResponse response) {
-            loop.execute(() -> frameReceived(response));
-        }
-
-        @Override
-        public void onError(Throwable thrown) {
-            loop.execute(() -> streamEnded(this, ErrorMapper.callFailure(thrown)));
-        }
-
-        @Override
-        public void onCompleted() {
-            loop.execute(() -> streamEnded(
-                    this,
-                    new CallFailure(
-                            ErrorMapper.error(Reason.REASON_UNAVAILABLE, address + " ended the stream"), true, true)));
         }
     }
 }

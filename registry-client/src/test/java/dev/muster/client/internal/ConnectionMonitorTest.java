@@ -3,11 +3,16 @@ package dev.muster.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.muster.client.MusterException;
 import dev.muster.client.internal.ConnectionMonitor.Stream;
 import dev.muster.client.internal.ErrorMapper.CallFailure;
 import dev.muster.v1.Reason;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 final class ConnectionMonitorTest {
     private static final CallFailure UNREACHABLE =
@@ -57,6 +62,29 @@ final class ConnectionMonitorTest {
         monitor.works(Stream.SESSION, "a:1");
 
         assertThat(monitor.problem().map(MusterException::reason)).hasValue(MusterException.Reason.UNAVAILABLE);
+    }
+
+    @Test
+    void theLogContainsTheLossAndItsEnd() {
+        Logger logger = (Logger) LoggerFactory.getLogger(ConnectionMonitor.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.INFO);
+        try {
+            for (int outage = 0; outage < 2; outage++) {
+                monitor.failed(Stream.SESSION, "a:1", UNREACHABLE);
+                loop.advance(ConnectionMonitor.TOLERANCE);
+                monitor.works(Stream.SESSION, "b:1");
+            }
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(log);
+        }
+
+        String lost = "the registry is not reachable, and the client keeps trying: a:1: no connection";
+        String back = "the registry is reachable again at b:1, after 1 s";
+        assertThat(log.list).extracting(ILoggingEvent::getFormattedMessage).containsExactly(lost, back, lost, back);
     }
 
     @Test

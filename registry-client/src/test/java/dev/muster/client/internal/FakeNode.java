@@ -7,6 +7,11 @@ import dev.muster.status.ErrorStatus;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.EventsGrpc;
+import dev.muster.v1.GrantLeaseRequest;
+import dev.muster.v1.GrantLeaseResponse;
+import dev.muster.v1.KeepAliveRequest;
+import dev.muster.v1.KeepAliveResponse;
+import dev.muster.v1.LeasesGrpc;
 import dev.muster.v1.ListEventsRequest;
 import dev.muster.v1.ListEventsResponse;
 import dev.muster.v1.ListServicesRequest;
@@ -18,6 +23,8 @@ import dev.muster.v1.MembersResponse;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.RegistryGrpc;
+import dev.muster.v1.RevokeLeaseRequest;
+import dev.muster.v1.RevokeLeaseResponse;
 import dev.muster.v1.ServerFrame;
 import dev.muster.v1.SessionsGrpc;
 import dev.muster.v1.StatusRequest;
@@ -66,6 +73,11 @@ final class FakeNode implements AutoCloseable {
     volatile Function<RegisterRequest, RegisterResponse> register = request -> RegisterResponse.getDefaultInstance();
     volatile Function<ListServicesRequest, ListServicesResponse> listServices =
             request -> ListServicesResponse.getDefaultInstance();
+    volatile Function<GrantLeaseRequest, GrantLeaseResponse> grantLease =
+            request -> GrantLeaseResponse.getDefaultInstance();
+    volatile Function<KeepAliveRequest, KeepAliveResponse> keepAlive =
+            request -> KeepAliveResponse.getDefaultInstance();
+    final BlockingQueue<Long> revokedLeases = new LinkedBlockingQueue<>();
     volatile Function<StatusRequest, StatusResponse> status = request -> StatusResponse.getDefaultInstance();
     volatile Function<MembersRequest, MembersResponse> members = request -> MembersResponse.getDefaultInstance();
 
@@ -172,6 +184,7 @@ final class FakeNode implements AutoCloseable {
                     .addService(new Events())
                     .addService(new Registry())
                     .addService(new Cluster())
+                    .addService(new Leases())
                     .addTransportFilter(new ServerTransportFilter() {
                         @Override
                         public Attributes transportReady(Attributes attributes) {
@@ -242,6 +255,24 @@ final class FakeNode implements AutoCloseable {
         @Override
         public void listServices(ListServicesRequest request, StreamObserver<ListServicesResponse> out) {
             answer(listServices, request, out);
+        }
+    }
+
+    private final class Leases extends LeasesGrpc.LeasesImplBase {
+        @Override
+        public void grant(GrantLeaseRequest request, StreamObserver<GrantLeaseResponse> out) {
+            answer(grantLease, request, out);
+        }
+
+        @Override
+        public void keepAlive(KeepAliveRequest request, StreamObserver<KeepAliveResponse> out) {
+            answer(keepAlive, request, out);
+        }
+
+        @Override
+        public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> out) {
+            revokedLeases.add(request.getLease());
+            answer(revoked -> RevokeLeaseResponse.getDefaultInstance(), request, out);
         }
     }
 

@@ -177,4 +177,9 @@ final class FakeSession implements StreamObserver<ClientFrame> {
             out.onCompleted();
         }
     }
+
+    /** Returns the number of keep-alives that the client has sent. */
+    long keepAlives() {
+        return frames.stream().filter(ClientFrame::getKeepAlive).count();
+    }
 }

@@ -4,6 +4,7 @@ package dev.muster.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.address.HostResolver;
 import dev.muster.client.Consistency;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;

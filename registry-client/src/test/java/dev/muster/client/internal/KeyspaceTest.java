@@ -72,8 +72,9 @@ class KeyspaceTest {
         FakeSession second = node.nextSession();
         second.hello();
         second.end(ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, "session 11 ended"));
-        CompletableFuture<Key> next = CompletableFuture.supplyAsync(invoices::next);
+        // Only now the client knows that its numbers are lost.
         FakeSession third = node.nextSession();
+        CompletableFuture<Key> next = CompletableFuture.supplyAsync(invoices::next);
         third.answerHello(12);
         issue(third, third.request(), 101);
 
@@ -104,7 +105,7 @@ class KeyspaceTest {
     void aCallerCanWaitForLessThanTheRequestTimeout() {
         assertThatThrownBy(() -> invoices.next(Duration.ofMillis(20)))
                 .isInstanceOf(MusterException.class)
-                .hasMessageContaining("no number of keyspace invoice came within 20 ms");
+                .hasMessageContaining("no number of keyspace invoice within 20 ms");
 
         firstSet(1);
         assertThat(invoices.next(Duration.ZERO)).isEqualTo(Key.of(2));

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
@@ -15,36 +14,16 @@ import dev.muster.client.Registration;
 import dev.muster.client.Registration.State;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
-import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.ReplacedInstance;
 import dev.muster.v1.Request;
 import dev.muster.v1.ServerFrame;
-import dev.muster.v1.Status;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class RegistrationTest {
-    private static final Error EXPIRED = ErrorMapper.error(Reason.REASON_UNAUTHENTICATED, "the token t1 has expired");
-
-    private final FakeNode node = new FakeNode();
-    private final TestClient muster = new TestClient(node);
-    private final Deque<FakeSession> streams = new ArrayDeque<>();
-
-    @AfterEach
-    void close() {
-        muster.close();
-        node.close();
-    }
-
+final class RegistrationTest extends RegistrationFixture {
     @Test
     void acceptedInstanceIsRegistered() {
         CompletableFuture<Registration> registering = muster.client.registerAsync(TestClient.instance("p1"));
@@ -58,154 +37,6 @@ class RegistrationTest {
         assertThat(request.getRegister().getInstance().getKey().getNamespace()).isEqualTo("default");
         assertThat(me.state()).isEqualTo(State.REGISTERED);
         assertThat(me.incarnation()).isEqualTo(5);
-    }
-
-    @Test
-    void lostStreamIsNoReasonToRegisterAgain() {
-        Registration me = registered(5);
-        current().drop();
-        FakeSession second = node.nextSession();
-        second.answerHello(11);
-        muster.startWrite("probe");
-
-        assertThat(second.request().hasDeregister()).isTrue();
-        assertThat(me.state()).isEqualTo(State.REGISTERED);
-    }
-
-    @Test
-    void lostSessionIsFollowedByRegisteringAgainInPlaceOfTheOldIncarnation() {
-        Registration me = registered(5);
-        Queue<State> states = observedStates(me);
-        FakeSession next = loseSession();
-        next.answerHello(12);
-        Request request = next.request();
-
-        assertThat(request.getSequence()).isEqualTo(1);
-        assertThat(request.getRegister().getSupersedes()).isEqualTo(5);
-        assertThat(me.state()).isEqualTo(State.REGISTERING);
-        next.accept(request, 9);
-        await().until(() -> me.state() == State.REGISTERED);
-        assertThat(me.incarnation()).isEqualTo(9);
-        await().until(() -> states.contains(State.REGISTERED));
-    }
-
-    @Test
-    void anInstanceWhoseSessionIsRefusedIsNotRegisteredUntilTheSessionIsAccepted() {
-        Registration me = registered(5);
-        current().end(EXPIRED);
-        FakeSession refused = node.nextSession();
-        assertThat(me.state()).isEqualTo(State.REGISTERED);
-        refused.end(EXPIRED);
-
-        await().until(() -> me.state() == State.REGISTERING);
-        assertThat(me.problem()).hasValueSatisfying(problem -> {
-            assertThat(problem.reason()).isEqualTo(MusterException.Reason.UNAUTHENTICATED);
-            assertThat(problem.detail()).isEqualTo(node.address() + ": the token t1 has expired");
-        });
-        muster.loop.advance(ConnectionMonitor.TOLERANCE);
-        assertThat(muster.client.problem())
-                .hasValueSatisfying(
-                        problem -> assertThat(problem.reason()).isEqualTo(MusterException.Reason.UNAUTHENTICATED));
-
-        FakeSession accepted = node.nextSession();
-        accepted.answerHello(11);
-        Request request = accepted.request();
-        assertThat(request.getRegister().getSupersedes()).isEqualTo(5);
-        accepted.accept(request, 5);
-        await().until(() -> me.state() == State.REGISTERED);
-        assertThat(me.problem()).isEmpty();
-        assertThat(muster.client.problem()).isEmpty();
-    }
-
-    @Test
-    void anInstanceClosedWhileItsSessionIsRefusedIsDeregisteredWhenTheSessionIsAccepted() {
-        Registration me = registered(5);
-        refuseSession(me);
-        done(CompletableFuture.runAsync(me::close));
-        assertThat(me.state()).isEqualTo(State.CLOSED);
-
-        FakeSession accepted = node.nextSession();
-        accepted.answerHello(11);
-        Request request = accepted.request();
-        assertThat(request.getDeregister().getIncarnation()).isEqualTo(5);
-        accepted.accept(request, 6);
-        assertNothingFollows(accepted);
-    }
-
-    @Test
-    void anInstanceClosedBeforeItsRepeatedRegistrationIsRefusedIsDeregisteredAfterwards() {
-        Registration me = registered(5);
-        refuseSession(me);
-        FakeSession accepted = node.nextSession();
-        accepted.answerHello(11);
-        Request register = accepted.request();
-        CompletableFuture<Void> closing = CompletableFuture.runAsync(me::close);
-        await().until(() -> me.state() == State.CLOSED);
-        accepted.refuse(register, Reason.REASON_PERMISSION_DENIED);
-
-        Request deregister = accepted.request();
-        assertThat(deregister.getDeregister().getIncarnation()).isEqualTo(5);
-        accepted.accept(deregister, 6);
-        done(closing);
-    }
-
-    @Test
-    void anInstanceClosedAfterItsRefusedSessionIsLostIsNotDeregistered() {
-        Registration me = registered(5);
-        refuseSession(me);
-        node.nextSession().end(ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, "the lease ran out"));
-        FakeSession next = node.nextSession();
-        done(CompletableFuture.runAsync(me::close));
-
-        next.answerHello(12);
-        assertNothingFollows(next);
-    }
-
-    @Test
-    void sessionLostWhileRegisteringIsFollowedByAnotherRegistration() {
-        Registration me = registered(5);
-        FakeSession second = loseSession();
-        second.answerHello(12);
-        second.request();
-        second.end(ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, "session 12 ended"));
-        FakeSession third = node.nextSession();
-        third.answerHello(13);
-        Request request = third.request();
-
-        assertThat(request.getRegister().getSupersedes()).isEqualTo(5);
-        third.accept(request, 10);
-        await().until(() -> me.incarnation() == 10);
-        muster.startWrite("probe");
-        assertThat(third.request().hasDeregister()).isTrue();
-    }
-
-    @Test
-    void incarnationOfAnotherEpochIsNotNamed() {
-        Registration me = registered(5);
-        FakeSession next = loseSession();
-        next.answerHello(12, "", FakeSession.EPOCH + 1);
-        Request request = next.request();
-
-        assertThat(request.getRegister().getSupersedes()).isZero();
-        next.accept(request, 2);
-        await().until(() -> me.incarnation() == 2);
-    }
-
-    @Test
-    void instanceIsRegisteredAgainAfterTheWholeClusterWasDown() {
-        Registration me = registered(5);
-        node.kill();
-        node.restart();
-        FakeSession second = node.nextSession();
-        second.hello();
-        second.end(ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, "no such session"));
-        FakeSession third = node.nextSession();
-        third.answerHello(12);
-        Request request = third.request();
-
-        assertThat(request.getRegister().getSupersedes()).isEqualTo(5);
-        third.accept(request, 9);
-        await().until(() -> me.state() == State.REGISTERED);
     }
 
     @Test
@@ -361,87 +192,7 @@ class RegistrationTest {
     void invalidClaimIsRefused() {
         assertThatThrownBy(() -> muster.client.announce(TestClient.instance("p1"), "5"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("what Registration.claim() returned");
-    }
-
-    @Test
-    void updateGoesToTheRegisteredIncarnationOnly() {
-        Registration me = registered(5);
-        CompletableFuture<Void> update = me.updateAsync(
-                InstanceUpdate.none().status(InstanceStatus.DRAINING).metadata(Map.of("a", "b")));
-        Request request = current().request();
-        current().accept(request, 6);
-
-        done(update);
-        assertThat(request.getUpdate().getIncarnation()).isEqualTo(5);
-        assertThat(request.getUpdate().getStatus()).isEqualTo(Status.STATUS_DRAINING);
-        assertThat(request.getUpdate().getMetadata().getEntriesMap()).containsExactly(Map.entry("a", "b"));
-        assertThat(request.getUpdate().hasWeight()).isFalse();
-        assertThat(me.instance().status()).isEqualTo(InstanceStatus.DRAINING);
-    }
-
-    @Test
-    void drainedInstanceIsDeregisteredAfterTheNotice() {
-        Registration me = registered(5);
-        CompletableFuture<Void> drained = me.drainAsync(Duration.ofSeconds(2));
-        Request draining = current().request();
-        assertThat(draining.getUpdate().getStatus()).isEqualTo(Status.STATUS_DRAINING);
-        current().accept(draining, 6);
-
-        muster.loop.advance(Duration.ofMillis(1_999));
-        muster.startWrite("probe");
-        assertThat(current().request().getDeregister().getIncarnation())
-                .as("only the probe")
-                .isZero();
-        assertThat(me.state()).isEqualTo(State.REGISTERED);
-
-        muster.loop.advance(Duration.ofMillis(1));
-        Request deregister = current().request();
-        assertThat(deregister.getDeregister().getIncarnation()).isEqualTo(5);
-        assertThat(drained).isNotDone();
-        current().accept(deregister, 7);
-        done(drained);
-        assertThat(me.state()).isEqualTo(State.CLOSED);
-    }
-
-    @Test
-    void instanceThatIsNotRegisteredIsDrainedWithoutNotice() {
-        Registration me = muster.client.announce(TestClient.instance("p1"));
-        me.drain(Duration.ofHours(1));
-        assertThat(me.state()).isEqualTo(State.CLOSED);
-    }
-
-    @Test
-    void updateLostWithTheSessionIsPartOfTheNextRegistration() {
-        Registration me = registered(5);
-        CompletableFuture<Void> update = me.updateAsync(InstanceUpdate.none().weight(7));
-        current().request();
-        FakeSession next = loseSession();
-        next.answerHello(12);
-        Request request = next.request();
-        next.accept(request, 9);
-
-        done(update);
-        assertThat(request.getRegister().getInstance().getWeight()).isEqualTo(7);
-        muster.startWrite("probe");
-        assertThat(next.request().hasDeregister()).isTrue();
-    }
-
-    @Test
-    void updateWantedWhileRegisteringFollowsIt() {
-        Registration me = muster.client.announce(TestClient.instance("p1"));
-        FakeSession stream = node.nextSession();
-        stream.answerHello(11);
-        Request register = stream.request();
-        CompletableFuture<Void> update = me.updateAsync(InstanceUpdate.none().weight(7));
-        stream.accept(register, 5);
-        Request request = stream.request();
-        stream.accept(request, 6);
-
-        done(update);
-        assertThat(register.getRegister().getInstance().getWeight()).isEqualTo(100);
-        assertThat(request.getUpdate().getWeight()).isEqualTo(7);
-        assertThat(request.getUpdate().getIncarnation()).isEqualTo(5);
+                .hasMessageContaining("the unchanged result of Registration#claim");
     }
 
     @Test
@@ -450,36 +201,6 @@ class RegistrationTest {
         assertThatThrownBy(() -> muster.client.announce(TestClient.instance("p1")))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("already");
-    }
-
-    @Test
-    void refusedUpdateIsForgotten() {
-        Registration me = registered(5);
-        CompletableFuture<Void> bad = me.updateAsync(InstanceUpdate.none().metadata(Map.of("k", "too large")));
-        CompletableFuture<Void> good = me.updateAsync(InstanceUpdate.none().weight(7));
-        current().refuse(current().request(), Reason.REASON_INVALID);
-        current().accept(current().request(), 6);
-        assertThat(failure(bad).reason()).isEqualTo(MusterException.Reason.INVALID);
-        done(good);
-
-        FakeSession next = loseSession();
-        next.answerHello(12);
-        RegisterRequest again = next.request().getRegister();
-        assertThat(again.getInstance().getMetadataMap()).isEmpty();
-        assertThat(again.getInstance().getWeight()).isEqualTo(7);
-    }
-
-    @Test
-    void updateOfAnInstanceThatIsGoneRegistersItAgain() {
-        Registration me = registered(5);
-        CompletableFuture<Void> update = me.updateAsync(InstanceUpdate.none().weight(7));
-        current().refuse(current().request(), Reason.REASON_NOT_FOUND);
-        Request request = current().request();
-        current().accept(request, 9);
-
-        done(update);
-        assertThat(request.getRegister().getSupersedes()).isEqualTo(5);
-        assertThat(request.getRegister().getInstance().getWeight()).isEqualTo(7);
     }
 
     @Test
@@ -550,50 +271,5 @@ class RegistrationTest {
         assertThatThrownBy(() -> muster.client.announce(TestClient.instance("p2")))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("closed");
-    }
-
-    private Registration registered(long incarnation) {
-        CompletableFuture<Registration> registering = muster.client.registerAsync(TestClient.instance("p1"));
-        streams.add(node.nextSession());
-        current().answerHello(11);
-        current().accept(current().request(), incarnation);
-        return done(registering);
-    }
-
-    /** Lets the token of the client expire. */
-    private void refuseSession(Registration registration) {
-        current().end(EXPIRED);
-        node.nextSession().end(EXPIRED);
-        await().until(() -> registration.state() == State.REGISTERING);
-    }
-
-    /** Checks that the next request is one that the test submits. */
-    private void assertNothingFollows(FakeSession stream) {
-        muster.startWrite("probe");
-        assertThat(stream.request().getDeregister().getKey().getId()).isEqualTo("probe");
-    }
-
-    /** Ends the session at the registry. Returns the stream on which the client opens the next one. */
-    private FakeSession loseSession() {
-        current().end(ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, "the lease ran out"));
-        streams.add(node.nextSession());
-        return current();
-    }
-
-    private void settle(FakeSession stream) {
-        CompletableFuture<?> probe = muster.write("probe");
-        stream.accept(stream.request(), 1);
-        done(probe);
-    }
-
-    /** Returns the stream that the client opened last. */
-    private FakeSession current() {
-        return streams.getLast();
-    }
-
-    private static Queue<State> observedStates(Registration registration) {
-        Queue<State> states = new ConcurrentLinkedQueue<>();
-        registration.onState(states::add);
-        return states;
     }
 }

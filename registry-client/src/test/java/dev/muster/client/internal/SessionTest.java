@@ -13,22 +13,20 @@ import dev.muster.client.WriteResult;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
 import dev.muster.v1.DeregisterRequest;
-import dev.muster.v1.Error;
 import dev.muster.v1.KeepAliveResponse;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Request;
 import dev.muster.v1.ServerFrame;
-import dev.muster.v1.StatusResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** How a session orders, repeats and acknowledges writes, and keeps its lease. */
 @Timeout(60)
 class SessionTest {
     private final FakeNode node = new FakeNode();
@@ -173,117 +171,6 @@ class SessionTest {
         muster.startWrite("probe");
         stream.request();
         assertThat(lastFrame(stream).getAckBelow()).isEqualTo(4);
-    }
-
-    @Test
-    void sessionMovesToTheLeaderThatTheEndOfAStreamNames() {
-        try (FakeNode leader = new FakeNode();
-                TestClient ofThree = new TestClient(node, other, leader)) {
-            CompletableFuture<WriteResult> write = ofThree.write("w");
-            FakeSession first = node.nextSession();
-            first.answerHello(11);
-            first.request();
-            first.end(notLeader(leader.address()));
-            FakeSession second = leader.nextSession();
-            second.answerHello(11);
-            second.accept(second.request(), 100);
-
-            assertThat(write.join().position().revision()).isEqualTo(100);
-            assertThat(other.sessions).isEmpty();
-        }
-    }
-
-    @Test
-    void writeRefusedByAFollowerIsSentAgainToTheLeader() {
-        CompletableFuture<WriteResult> write = muster.write("w");
-        FakeSession first = node.nextSession();
-        first.answerHello(11);
-        Request sent = first.request();
-        first.refuse(sent, notLeader(other.address()));
-        FakeSession second = other.nextSession();
-        second.answerHello(11);
-        Request again = second.request();
-
-        assertThat(again).isEqualTo(sent);
-        second.accept(again, 100);
-        assertThat(write.join().position().revision()).isEqualTo(100);
-    }
-
-    @Test
-    void sessionMovesToTheLeaderThatTheHelloNamesBeforeAnythingIsSent() {
-        muster.startWrite("w");
-        FakeSession first = node.nextSession();
-        first.answerHello(11, other.address(), FakeSession.EPOCH);
-        FakeSession second = other.nextSession();
-        ClientHello hello = second.answerHello(11, other.address(), FakeSession.EPOCH);
-
-        assertThat(hello.getSession()).isEqualTo(11);
-        assertThat(hello.getGeneration()).isEqualTo(2);
-        assertThat(second.request().getSequence()).isEqualTo(1);
-        assertThat(first.hasRequest()).isFalse();
-    }
-
-    @Test
-    void nodesThatNameEachOtherAsLeaderCauseOneRedirectOnly() {
-        muster.startWrite("w");
-        node.nextSession().answerHello(11, other.address(), FakeSession.EPOCH);
-        FakeSession second = other.nextSession();
-        second.answerHello(11, node.address(), FakeSession.EPOCH);
-
-        assertThat(second.request().getSequence()).isEqualTo(1);
-        assertThat(node.sessions).isEmpty();
-    }
-
-    @Test
-    void sessionReturnsWhenTheNamedLeaderCannotBeReached() {
-        FakeNode dead = new FakeNode();
-        dead.kill();
-        try (TestClient ofThree = new TestClient(node, other, dead)) {
-            CompletableFuture<WriteResult> write = ofThree.write("w");
-            node.nextSession().answerHello(11, dead.address(), FakeSession.EPOCH);
-            FakeSession next = node.nextSession();
-            next.answerHello(11, dead.address(), FakeSession.EPOCH);
-
-            next.accept(next.request(), 100);
-            assertThat(write.join().position().revision()).isEqualTo(100);
-        }
-    }
-
-    @Test
-    void leaderWithoutAnAddressIsIgnored() {
-        CompletableFuture<WriteResult> write = muster.write("w");
-        FakeSession stream = node.nextSession();
-        stream.answerHello(11, "n3, as far as I know", FakeSession.EPOCH);
-        stream.accept(stream.request(), 100);
-
-        assertThat(write.join().position().revision()).isEqualTo(100);
-    }
-
-    @Test
-    void deadNodeIsLeftForTheNext() {
-        node.kill();
-        CompletableFuture<WriteResult> write = muster.write("w");
-        FakeSession stream = other.nextSession();
-        stream.answerHello(11);
-        stream.accept(stream.request(), 100);
-
-        assertThat(write.join().position().revision()).isEqualTo(100);
-    }
-
-    @Test
-    void nodeThatComesBackIsUsedAgain() {
-        CompletableFuture<WriteResult> write = muster.write("w");
-        FakeSession first = node.nextSession();
-        first.answerHello(11);
-        first.request();
-        node.kill();
-        other.kill();
-        node.restart();
-        FakeSession second = node.nextSession();
-        second.answerHello(11);
-        second.accept(second.request(), 100);
-
-        assertThat(write.join().position().revision()).isEqualTo(100);
     }
 
     @Test
@@ -477,11 +364,11 @@ class SessionTest {
         stream.request();
         for (int expected = 1; expected <= 4; expected++) {
             int count = expected;
-            await().until(() -> keepAlives(stream) == count);
+            await().until(() -> stream.keepAlives() == count);
             settle(stream);
             muster.loop.advance(TestClient.TTL.dividedBy(3));
         }
-        await().until(() -> keepAlives(stream) == 5);
+        await().until(() -> stream.keepAlives() == 5);
         assertThat(other.sessions).isEmpty();
     }
 
@@ -511,77 +398,8 @@ class SessionTest {
         first.refuse(first.request(), Reason.REASON_UNAVAILABLE);
         FakeSession second = other.nextSession();
         muster.loop.advance(TestClient.TIMEOUT);
-        assertThat(failure(write)).hasMessageContaining("no greeting from " + other.address());
+        assertThat(failure(write)).hasMessageContaining("nothing from " + other.address());
         done(second.ended);
-    }
-
-    @Test
-    void silentStreamIsLeftWhileTheLeaseStillLives() {
-        muster.startWrite("w");
-        FakeSession first = node.nextSession();
-        first.keepsAlive = false;
-        first.answerHello(11);
-        first.request();
-        await().until(() -> keepAlives(first) == 1);
-        muster.loop.advance(TestClient.TTL.dividedBy(3));
-
-        ClientHello hello = other.nextSession().answerHello(11);
-        assertThat(hello.getSession()).isEqualTo(11);
-        assertThat(hello.getGeneration()).isEqualTo(2);
-        done(first.ended);
-    }
-
-    @Test
-    void silentLeaderIsLeftForTheOneThatAnotherNodeNames() {
-        CompletableFuture<WriteResult> write = muster.write("w");
-        FakeSession first = node.nextSession();
-        first.answerHello(11);
-        Request sent = first.request();
-        other.status = request ->
-                StatusResponse.newBuilder().setLeaderAddress(other.address()).build();
-        // The answer to the keep-alive may still be on its way until then.
-        await().until(() -> {
-            muster.loop.advance(SilentLeaderProbe.INTERVAL);
-            return !other.sessions.isEmpty();
-        });
-
-        FakeSession second = other.nextSession();
-        second.answerHello(11);
-        assertThat(second.request()).isEqualTo(sent);
-        second.accept(sent, 100);
-        assertThat(write.join().position().revision()).isEqualTo(100);
-    }
-
-    @Test
-    void slowLeaderThatOthersStillFollowIsWaitedFor() {
-        AtomicInteger probes = new AtomicInteger();
-        other.status = request -> {
-            probes.incrementAndGet();
-            return StatusResponse.newBuilder().setLeaderAddress(node.address()).build();
-        };
-        CompletableFuture<WriteResult> write = muster.write("w");
-        FakeSession first = node.nextSession();
-        first.answerHello(11);
-        Request sent = first.request();
-        await().until(() -> {
-            muster.loop.advance(SilentLeaderProbe.INTERVAL);
-            return probes.get() >= 3;
-        });
-        first.accept(sent, 100);
-
-        assertThat(write.join().position().revision()).isEqualTo(100);
-        assertThat(other.sessions).isEmpty();
-    }
-
-    @Test
-    void nodeThatDoesNotAnswerTheHelloIsLeft() {
-        muster.startWrite("w");
-        FakeSession first = node.nextSession();
-        first.hello();
-        muster.loop.advance(Session.MAX_HELLO_TIMEOUT);
-
-        other.nextSession().answerHello(11);
-        done(first.ended);
     }
 
     @Test
@@ -641,21 +459,9 @@ class SessionTest {
         return stream.frames.get(stream.frames.size() - 1);
     }
 
-    private static long keepAlives(FakeSession stream) {
-        return stream.frames.stream().filter(ClientFrame::getKeepAlive).count();
-    }
-
     private static List<String> ids(List<Request> requests) {
         return requests.stream()
                 .map(request -> request.getDeregister().getKey().getId())
                 .toList();
-    }
-
-    private static Error notLeader(String leader) {
-        return Error.newBuilder()
-                .setReason(Reason.REASON_NOT_LEADER)
-                .setMessage("not the leader")
-                .setLeader(leader)
-                .build();
     }
 }

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client;
+
+import java.time.Duration;
+
+/**
+ * A lock that this process has acquired. Thread-safe.
+ *
+ * <p><b>A lock alone does not protect a resource.</b> A process can be paused for longer than its lock lasts, and continue to
+ * write after another process has acquired the lock. Pass the {@link #token} along with each write, and let the resource refuse
+ * a token that is lower than one it has seen:
+ *
+ * <pre>{@code
+ * try (MusterLock lock = muster.lock("billing", Duration.ofMinutes(1))) {
+ *     // UPDATE billing SET total = ?, fence = ? WHERE id = ? AND fence <= ?
+ *     statement.setLong(2, lock.token());
+ *     ...
+ * }
+ * }</pre>
+ */
+public interface MusterLock extends AutoCloseable {
+    /** Returns the name of the lock. */
+    String name();
+
+    /**
+     * Returns the fencing token: a positive number that is higher than the token of every earlier holder, also after the
+     * registry was restored from a backup.
+     */
+    long token();
+
+    /**
+     * Returns whether this process certainly holds the lock. Becomes false, for good, before another process can acquire the
+     * lock: on {@link #close}, when the registry was not reachable for two thirds of the lock's ttl, when the time of
+     * {@link #keepFor} is over, and when an operator has released the lock.
+     */
+    boolean isHeld();
+
+    /**
+     * Adds a listener that runs once when the lock is lost, but not on {@link #close}. If it is lost already, the listener runs at
+     * once. Listeners run on the client's callback thread. That thread can be late on a busy machine, {@link #isHeld} is not.
+     *
+     * @return a subscription; close it to remove the listener
+     */
+    Subscription onLost(Runnable listener);
+
+    /**
+     * Keeps the lock for this time and no longer, whether this process runs or not. From now on the lock is not renewed, and closing
+     * the client does not release it; {@link #close} still does. The next call replaces the time. For example, a job that may run
+     * once an hour keeps its lock for an hour.
+     *
+     * <p>If the time is longer than an hour and the process ends, the registry releases the lock an hour later at most. Waits for the
+     * registry at most for the request timeout.
+     *
+     * @throws IllegalArgumentException if the time is not positive
+     * @throws MusterException with the reason {@code LEASE_UNKNOWN} if this process does not hold the lock any more. After another
+     *     failure it is unknown whether the old time or the new one applies
+     */
+    void keepFor(Duration time);
+
+    /**
+     * Releases the lock. Waits for the registry at most for the request timeout. If there is no answer, the registry releases the
+     * lock after its ttl. Calling this method again has no effect.
+     */
+    @Override
+    void close();
+}

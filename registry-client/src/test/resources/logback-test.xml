@@ -1,0 +1,4 @@
+<configuration>
+  <!-- Tests that read a log switch it on. -->
+  <root level="OFF"/>
+</configuration>
