@@ -42,6 +42,8 @@
     <module>muster-client/registry-client</module>
     <module>muster-testing</module>
     <module>muster-grpc</module>
+    <module>muster-shedlock</module>
+    <module>muster-spring-integration</module>
     <module>muster-spring-boot-starter</module>
     <module>muster-spring-boot-starter/boot-4-tests</module>
     <module>platform-tests</module>
@@ -209,6 +211,16 @@
       <dependency>
         <groupId>dev.muster</groupId>
         <artifactId>muster-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>muster-shedlock</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>muster-spring-integration</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

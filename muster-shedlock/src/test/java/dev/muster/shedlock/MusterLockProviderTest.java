@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.shedlock;
+
+import static java.time.Duration.ZERO;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.client.Change;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.LockHolder;
+import dev.muster.client.MusterClient;
+import dev.muster.junit.MusterExtension;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
+import net.javacrumbs.shedlock.core.LockAssert;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockExtender;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
+import net.javacrumbs.shedlock.support.LockException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What ShedLock documents for lock providers, with two hosts of an application. */
+@Timeout(60)
+final class MusterLockProviderTest {
+    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final Duration SHORT = Duration.ofMillis(300);
+
+    private static final AtomicInteger TASKS = new AtomicInteger();
+
+    @RegisterExtension
+    static final MusterExtension muster = new MusterExtension();
+
+    /** Locks outlive their test. */
+    private final String report = "report-" + TASKS.incrementAndGet();
+
+    private final MusterClient otherClient = MusterClient.connect(muster.endpoint());
+    private final MusterLockProvider provider = new MusterLockProvider(muster.client(), "billing");
+    private final MusterLockProvider otherHost = new MusterLockProvider(otherClient, "billing");
+
+    @AfterEach
+    void close() {
+        otherClient.close();
+    }
+
+    private static LockConfiguration task(String name, Duration atMost, Duration atLeast) {
+        return new LockConfiguration(ClockProvider.now(), name, atMost, atLeast);
+    }
+
+    private LockConfiguration report() {
+        return report(LONG, ZERO);
+    }
+
+    private LockConfiguration report(Duration atMost, Duration atLeast) {
+        return task(report, atMost, atLeast);
+    }
+
+    private static SimpleLock acquire(LockProvider from, LockConfiguration configuration) {
+        Optional<SimpleLock> lock = from.lock(configuration);
+        assertThat(lock).isPresent();
+        return lock.get();
+    }
+
+    private boolean isLocked() {
+        return otherClient.locks().map(LockHolder::lock).anyMatch(("billing." + report)::equals);
+    }
+
+    @Test
+    void taskIsLockedOnAllHostsUntilItEnds() {
+        for (int i = 0; i < 5; i++) {
+            SimpleLock lock = acquire(provider, report());
+
+            assertThat(provider.lock(report())).isEmpty();
+            assertThat(otherHost.lock(report())).isEmpty();
+            lock.unlock();
+            acquire(otherHost, report()).unlock();
+        }
+    }
+
+    @Test
+    void otherTasksAndOtherApplicationsAreIndependent() {
+        acquire(provider, report());
+
+        acquire(provider, task("reports of customer #7 / EU", LONG, ZERO));
+        acquire(new MusterLockProvider(muster.client(), "shipping"), report());
+    }
+
+    @Test
+    void lockEndsAfterItsLongestTimeAlthoughTheTaskRuns() {
+        SimpleLock lock = acquire(provider, report(SHORT, ZERO));
+
+        await().atMost(Duration.ofSeconds(5)).until(() -> !isLocked());
+        SimpleLock next = acquire(otherHost, report());
+        lock.unlock();
+        assertThat(isLocked()).as("the late release does not end the next lock").isTrue();
+        next.unlock();
+    }
+
+    @Test
+    void lockStaysForItsShortestTimeAlsoWhenTheHostIsStopped() {
+        Duration atLeast = Duration.ofSeconds(2);
+        SimpleLock lock = acquire(otherHost, report(LONG, atLeast));
+        long begin = System.nanoTime();
+
+        lock.unlock();
+        otherClient.close();
+
+        assertThat(provider.lock(report())).isEmpty();
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> provider.lock(report()).isPresent());
+        assertThat(Duration.ofNanos(System.nanoTime() - begin))
+                .isBetween(atLeast.minusMillis(100), atLeast.plusSeconds(5));
+    }
+
+    @Test
+    void tasksOfManyThreadsNeverOverlap() {
+        LockingTaskExecutor executor = new DefaultLockingTaskExecutor(provider);
+        LockingTaskExecutor otherExecutor = new DefaultLockingTaskExecutor(otherHost);
+        AtomicInteger counter = new AtomicInteger();
+
+        List<CompletableFuture<Void>> threads = IntStream.range(0, 4)
+                .mapToObj(thread -> CompletableFuture.runAsync(
+                        () -> {
+                            for (int[] done = new int[1]; done[0] < 10; ) {
+                                (thread % 2 == 0 ? executor : otherExecutor)
+                                        .executeWithLock(
+                                                (Runnable) () -> {
+                                                    LockAssert.assertLocked();
+                                                    int before = counter.get();
+                                                    LockSupport.parkNanos(100_000);
+                                                    counter.set(before + 1);
+                                                    done[0]++;
+                                                },
+                                                report());
+                            }
+                        },
+                        work -> new Thread(work).start()))
+                .toList();
+
+        threads.forEach(CompletableFuture::join);
+        assertThat(counter).hasValue(40);
+    }
+
+    @Test
+    void extendedLockOutlivesItsFirstTime() {
+        SimpleLock lock = acquire(provider, report(Duration.ofSeconds(1), ZERO));
+
+        SimpleLock extended = lock.extend(LONG, ZERO)
+                .flatMap(again -> again.extend(LONG, ZERO))
+                .orElseThrow();
+
+        await().during(Duration.ofMillis(1_500)).atMost(Duration.ofSeconds(10)).until(this::isLocked);
+        extended.unlock();
+        assertThat(isLocked()).isFalse();
+    }
+
+    @Test
+    void extensionAppliesToTheShortestTimeToo() {
+        SimpleLock extended =
+                acquire(provider, report()).extend(LONG, Duration.ofMinutes(4)).orElseThrow();
+
+        extended.unlock();
+
+        assertThat(isLocked()).isTrue();
+    }
+
+    @Test
+    void endedLockCannotBeExtended() {
+        SimpleLock lock = acquire(provider, report(SHORT, ZERO));
+        await().atMost(Duration.ofSeconds(5)).until(() -> !isLocked());
+
+        assertThat(lock.extend(LONG, ZERO)).isEmpty();
+        assertThat(isLocked()).isFalse();
+    }
+
+    @Test
+    void lockThatAnOperatorGaveToAnotherHostCannotBeExtended() {
+        SimpleLock lock = acquire(provider, report());
+        otherClient.writeDirect(Change.deregister(new InstanceKey("locks", "billing." + report, "holder")));
+        acquire(otherHost, report());
+
+        assertThat(lock.extend(LONG, ZERO)).isEmpty();
+        assertThat(isLocked()).isTrue();
+    }
+
+    @Test
+    void usedLockCannotBeUsedAgain() {
+        SimpleLock released = acquire(provider, report());
+        released.unlock();
+        SimpleLock extended = acquire(provider, report());
+        SimpleLock current = extended.extend(LONG, ZERO).orElseThrow();
+
+        for (SimpleLock used : List.of(released, extended)) {
+            assertThatThrownBy(used::unlock).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> used.extend(LONG, ZERO)).isInstanceOf(IllegalStateException.class);
+        }
+        assertThat(isLocked()).isTrue();
+        current.unlock();
+    }
+
+    @Test
+    void runningTaskExtendsItsLock() {
+        new DefaultLockingTaskExecutor(provider)
+                .executeWithLock(
+                        (Runnable) () -> {
+                            LockExtender.extendActiveLock(LONG, ZERO);
+                            assertThat(isLocked()).isTrue();
+                        },
+                        report(Duration.ofSeconds(10), ZERO));
+
+        assertThat(isLocked()).isFalse();
+    }
+
+    @Test
+    void lockCanBeKeptAlive() {
+        ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+        SimpleLock lock = acquire(new KeepAliveLockProvider(provider, scheduler), report());
+
+        assertThat(otherHost.lock(report())).isEmpty();
+        lock.unlock();
+        assertThat(isLocked()).isFalse();
+        scheduler.shutdownNow();
+    }
+
+    @Test
+    void registryThatDoesNotAnswerIsNoLockOfAnotherHost() {
+        try (MusterClient impatient = MusterClient.builder()
+                .endpoints(muster.endpoint())
+                .requestTimeout(Duration.ofSeconds(1))
+                .connect()) {
+            MusterLockProvider unavailable = new MusterLockProvider(impatient, "billing");
+            muster.stop();
+
+            assertThatThrownBy(() -> unavailable.lock(report()))
+                    .isInstanceOf(LockException.class)
+                    .hasMessageContaining(report);
+        }
+    }
+}
