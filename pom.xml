@@ -45,6 +45,7 @@
     <module>muster-shedlock</module>
     <module>muster-spring-integration</module>
     <module>muster-spring-boot-starter</module>
+    <module>muster-spring-cloud-starter</module>
     <module>muster-spring-boot-starter/boot-4-tests</module>
     <module>platform-tests</module>
     <module>examples</module>
@@ -231,6 +232,11 @@
       <dependency>
         <groupId>dev.muster</groupId>
         <artifactId>muster-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>muster-spring-cloud-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

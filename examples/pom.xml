@@ -40,7 +40,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.muster</groupId>
-      <artifactId>muster-spring-boot-starter</artifactId>
+      <artifactId>muster-spring-cloud-starter</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
@@ -49,10 +49,6 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>

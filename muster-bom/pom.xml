@@ -36,7 +36,22 @@
       </dependency>
       <dependency>
         <groupId>dev.muster</groupId>
+        <artifactId>muster-spring-cloud-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
         <artifactId>muster-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>muster-shedlock</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>muster-spring-integration</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -47,6 +62,11 @@
       <dependency>
         <groupId>dev.muster</groupId>
         <artifactId>registry-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>registry-bridges</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

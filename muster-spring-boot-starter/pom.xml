@@ -16,7 +16,7 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- The oldest supported versions. Applications bring their own. -->
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-cloud.version>2025.0.0</spring-cloud.version>
+    <spring-cloud.version>2025.0.3</spring-cloud.version>
     <logback.version>1.5.34</logback.version>
   </properties>
 
@@ -79,6 +79,26 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-config-client</artifactId>
+      <!-- The newest for Spring Boot 3.5 with a complete set of files on Maven Central. -->
+      <version>4.3.1</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <!-- Only for the event with which Spring gRPC publishes the port of its server. -->
+      <groupId>org.springframework.grpc</groupId>
+      <artifactId>spring-grpc-core</artifactId>
+      <version>0.12.0</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <scope>provided</scope>
@@ -96,6 +116,11 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.retry</groupId>
+      <artifactId>spring-retry</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

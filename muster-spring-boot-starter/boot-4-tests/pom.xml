@@ -10,12 +10,15 @@
   </parent>
 
   <artifactId>spring-boot-4-tests</artifactId>
+  <packaging>pom</packaging>
   <name>Muster :: Spring Boot starter, with Spring Boot 4</name>
 
   <properties>
-    <!-- The newest supported versions. The starter is compiled with the oldest. -->
+    <!-- The newest supported versions. The starter is compiled with the oldest, and each module here has others. -->
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <!-- Who builds these modules wants all their tests. -->
+    <test.tags>none() | long</test.tags>
     <!-- The versions are those of Spring. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
@@ -42,17 +45,12 @@
   <dependencies>
     <dependency>
       <groupId>dev.muster</groupId>
-      <artifactId>muster-spring-boot-starter</artifactId>
+      <artifactId>muster-spring-cloud-starter</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
       <artifactId>muster-grpc</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -68,6 +66,17 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-config-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.retry</groupId>
+      <artifactId>spring-retry</artifactId>
+      <version>2.0.12</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -104,7 +113,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- The tests of the starter, as they were compiled there. -->
-          <testClassesDirectory>${project.basedir}/../target/test-classes</testClassesDirectory>
+          <testClassesDirectory>${project.basedir}/../../target/test-classes</testClassesDirectory>
         </configuration>
       </plugin>
     </plugins>

@@ -34,6 +34,9 @@ public final class ApplicationRegistration
     private final MusterProperties.Discovery settings;
     private final ApplicationEventPublisher publisher;
     private final Duration retryPause;
+    /** The status of an instance that is ready. */
+    private InstanceStatus health;
+
     private @Nullable Registration registration;
     private volatile boolean ready;
     private volatile boolean running;
@@ -55,6 +58,7 @@ public final class ApplicationRegistration
         this.settings = settings;
         this.publisher = publisher;
         this.retryPause = retryPause;
+        this.health = settings.health() ? InstanceStatus.STARTING : InstanceStatus.UP;
     }
 
     @Override
@@ -73,10 +77,10 @@ public final class ApplicationRegistration
     /** Registers the application, or reports that it serves again. */
     public synchronized void register() {
         if (registration != null && registration.state() != Registration.State.REFUSED) {
-            report(InstanceStatus.UP);
+            report(health);
             return;
         }
-        Optional<ServiceInstance> instance = self.find();
+        Optional<ServiceInstance> instance = self.find().map(found -> found.status(health));
         if (instance.isEmpty()) {
             LOG.info("not registered: the application has no server; set muster.discovery.port if it has one");
             return;
@@ -91,7 +95,7 @@ public final class ApplicationRegistration
             publisher.publishEvent(followed);
         } else if (state == Registration.State.REFUSED && !isInvalid(followed)) {
             LOG.warn(
-                    "the registry refused this application; it is announced again in {} s, in case its permissions change",
+                    "the registry refused this application; trying again in {} s, because its permissions may change",
                     retryPause.toSeconds());
             CompletableFuture.delayedExecutor(retryPause.toMillis(), TimeUnit.MILLISECONDS)
                     .execute(() -> announceAgain(followed));
@@ -108,6 +112,15 @@ public final class ApplicationRegistration
     private synchronized void announceAgain(Registration refused) {
         if (registration == refused) {
             register();
+        }
+    }
+
+    /** Sets the status that follows from the health of the application. Another status, set meanwhile, stays. */
+    synchronized void setHealth(InstanceStatus status) {
+        InstanceStatus before = health;
+        health = status;
+        if (status != before && registration != null && registration.instance().status() == before) {
+            report(status);
         }
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /** Creates the client from the properties of an application. Stateless. */
-final class ConfiguredClient {
+public final class ConfiguredClient {
     private ConfiguredClient() {}
 
     /**
@@ -19,7 +19,7 @@ final class ConfiguredClient {
      * @param name the name of the application, for operators
      * @throws InvalidConfigurationPropertyValueException if the value of a property is invalid
      */
-    static MusterClient connect(MusterProperties properties, String name) {
+    public static MusterClient connect(MusterProperties properties, String name) {
         try {
             return builder(properties).clientName(name).connect();
         } catch (IllegalArgumentException e) {

@@ -10,10 +10,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 /** Creates the client and registers the application. Does not need Spring Cloud. */
 @AutoConfiguration
@@ -21,6 +24,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnProperty(name = "muster.enabled", matchIfMissing = true)
 public class MusterAutoConfiguration {
     private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
+    private static final Duration HEALTH_PAUSE = Duration.ofSeconds(5);
 
     /** Creates the client. The application starts whether a node answers or not. */
     @Bean(destroyMethod = "close")
@@ -46,6 +50,13 @@ public class MusterAutoConfiguration {
         return new ApplicationRegistration(client, self, properties.discovery(), publisher, RETRY_PAUSE);
     }
 
+    /** Reports the health of this application. */
+    @Bean(destroyMethod = "close")
+    @ConditionalOnProperty("muster.discovery.health")
+    HealthReports musterHealthReports(ApplicationContext beans, ApplicationRegistration application) {
+        return new HealthReports(beans, application, HEALTH_PAUSE);
+    }
+
     /** The name resolver, if muster-grpc is on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MusterNameResolverProvider.class)
@@ -53,6 +64,16 @@ public class MusterAutoConfiguration {
         @Bean
         static ChannelNames musterChannelNames() {
             return new ChannelNames();
+        }
+    }
+
+    /** The port of the server of Spring gRPC, if that is on the class path. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(GrpcServerStartedEvent.class)
+    static class GrpcServer {
+        @Bean
+        ApplicationListener<GrpcServerStartedEvent> musterGrpcPort(OwnInstance self) {
+            return started -> self.grpcServerStarted(started.getPort());
         }
     }
 

@@ -61,9 +61,10 @@ public record MusterProperties(
      * @param instanceId the id of this process within the service; by default host:port
      * @param hostname the host name or address for callers; by default the address from which this host reaches the registry
      * @param port the port for callers; by default the port of the web server or of the gRPC server
-     * @param weight the share of the load relative to the other instances, 1 to 65535
+     * @param weight the share of the load relative to the other instances, for callers that use weights; 1 to 65535
      * @param version the version of the application, for callers
      * @param metadata further data for callers
+     * @param health whether the health in Actuator decides if the application is listed as serving
      * @param failFast whether the application fails to start if the registry does not accept it in time
      * @param drain the time between the announcement that the application stops and the end of its registration
      */
@@ -76,6 +77,7 @@ public record MusterProperties(
             @DefaultValue("100") int weight,
             @DefaultValue("") String version,
             @DefaultValue Map<String, String> metadata,
+            @DefaultValue("false") boolean health,
             @DefaultValue("false") boolean failFast,
             @DefaultValue("2s") Duration drain) {}
 }

@@ -24,9 +24,14 @@ public final class OwnInstance {
     private static final String OLDER_GRPC_PORT = "local.grpc.port";
     private static final String MANAGEMENT_PORT = "local.management.port";
 
+    /** The path of Actuator that tools expect. */
+    private static final String ACTUATOR_PATH = "/actuator";
+
     private final MusterProperties properties;
     private final Environment environment;
     private final OwnAddress address;
+    /** The port of a server that publishes it by an event; 0 without one. */
+    private volatile int grpcPort;
 
     OwnInstance(MusterProperties properties, Environment environment) {
         this.properties = properties;
@@ -56,7 +61,7 @@ public final class OwnInstance {
     public Optional<ServiceInstance> find() {
         MusterProperties.Discovery discovery = properties.discovery();
         Integer web = port(WEB_PORT);
-        Integer grpc = port(GRPC_PORT) == null ? port(OLDER_GRPC_PORT) : port(GRPC_PORT);
+        Integer grpc = grpcPort();
         Integer main = discovery.port() != null ? discovery.port() : web != null ? web : grpc;
         if (main == null) {
             return Optional.empty();
@@ -77,15 +82,32 @@ public final class OwnInstance {
         return Optional.of(instance);
     }
 
-    /** Tools that call Actuator, such as Spring Boot Admin, look for its own port in the metadata. */
+    /** Tools that call Actuator, such as Spring Boot Admin, look for its own port and its path in the metadata. */
     private Map<String, String> metadata(@Nullable Integer web) {
         Map<String, String> metadata = new TreeMap<>();
         Integer management = port(MANAGEMENT_PORT);
-        if (management != null && !management.equals(web)) {
-            metadata.put("management.port", management.toString());
+        Integer ownPort = management == null || management.equals(web) ? null : management;
+        if (ownPort != null) {
+            metadata.put("management.port", ownPort.toString());
+        }
+        String path = (ownPort == null ? webPath() : path("management.server.base-path"))
+                + environment.getProperty("management.endpoints.web.base-path", ACTUATOR_PATH);
+        if (!path.equals(ACTUATOR_PATH)) {
+            metadata.put("management.context-path", path);
         }
         metadata.putAll(properties.discovery().metadata());
         return metadata;
+    }
+
+    /** The path of the web application, which is another property for each kind. */
+    private String webPath() {
+        String servlets = path("server.servlet.context-path") + path("spring.mvc.servlet.path");
+        return servlets.isEmpty() ? path("spring.webflux.base-path") : servlets;
+    }
+
+    private String path(String property) {
+        String path = environment.getProperty(property, "");
+        return path.equals("/") ? "" : path;
     }
 
     /** The web server of Spring Boot uses HTTPS if any property of {@code server.ssl} is set, unless it is switched off. */
@@ -94,6 +116,19 @@ public final class OwnInstance {
                 && Binder.get(environment)
                         .bind("server.ssl", Bindable.mapOf(String.class, String.class))
                         .isBound();
+    }
+
+    /** A gRPC server listens at this port. A server within the process has none, which is -1. */
+    void grpcServerStarted(int port) {
+        grpcPort = port;
+    }
+
+    private @Nullable Integer grpcPort() {
+        if (grpcPort > 0) {
+            return grpcPort;
+        }
+        Integer port = port(GRPC_PORT);
+        return port == null ? port(OLDER_GRPC_PORT) : port;
     }
 
     private @Nullable Integer port(String property) {

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -73,6 +75,17 @@ final class RegisteredInstanceTest {
         ConfigurableApplicationContext application = run("--management.server.port=0");
         assertThat(registered().metadata())
                 .containsEntry("management.port", application.getEnvironment().getProperty("local.management.port"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--server.servlet.context-path=/shop, /shop/actuator",
+        "--management.endpoints.web.base-path=/manage, /manage",
+        "--management.server.port=0 --management.server.base-path=/admin, /admin/actuator",
+    })
+    void theMetadataContainThePathOfActuator(String arguments, String path) {
+        run(arguments.split(" ", -1));
+        assertThat(registered().metadata()).containsEntry("management.context-path", path);
     }
 
     @Test

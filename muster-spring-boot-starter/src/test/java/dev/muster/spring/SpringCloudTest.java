@@ -13,6 +13,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +148,7 @@ final class SpringCloudTest {
         await().untilAsserted(() -> assertThat(application.registrations).hasValue(1));
     }
 
+    @Tag("long")
     @Test
     void aNewServiceIsAHeartbeat() {
         ConfigurableApplicationContext gateway = run("--muster.discovery.register=false");

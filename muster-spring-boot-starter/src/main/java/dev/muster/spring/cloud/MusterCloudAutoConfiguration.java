@@ -9,20 +9,25 @@ import dev.muster.spring.OwnInstance;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.cloud.loadbalancer.config.LoadBalancerZoneConfig;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
+import org.springframework.core.env.Environment;
 import reactor.core.publisher.Flux;
 
 /** Offers the registry through the interfaces of Spring Cloud, if it is on the class path. */
-@AutoConfiguration(after = MusterAutoConfiguration.class)
+@AutoConfiguration(
+        after = MusterAutoConfiguration.class,
+        beforeName = "org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration")
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnBean(MusterClient.class)
 @ConditionalOnDiscoveryEnabled
@@ -82,9 +87,22 @@ public class MusterCloudAutoConfiguration {
         }
     }
 
-    /** Gives all load balancers the current lists. */
+    /** The beans for the load balancers of all services. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ServiceInstanceListSupplier.class)
     @LoadBalancerClients(defaultConfiguration = LoadBalancerConfiguration.class)
-    static class LoadBalancing {}
+    static class LoadBalancing {
+        @Bean
+        RefusedConnections musterRefusedConnections() {
+            return new RefusedConnections(System::nanoTime);
+        }
+
+        /** The zone of the application is that of its load balancers, unless the property of Spring Cloud names another. */
+        @Bean
+        @ConditionalOnMissingBean
+        LoadBalancerZoneConfig musterLoadBalancerZone(Environment environment, MusterProperties properties) {
+            String zone = environment.getProperty("spring.cloud.loadbalancer.zone", properties.zone());
+            return new LoadBalancerZoneConfig(zone.isEmpty() ? null : zone);
+        }
+    }
 }

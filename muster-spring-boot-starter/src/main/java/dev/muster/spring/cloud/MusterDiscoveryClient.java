@@ -24,6 +24,11 @@ public final class MusterDiscoveryClient implements DiscoveryClient {
     }
 
     @Override
+    public int getOrder() {
+        return ServiceLists.ORDER;
+    }
+
+    @Override
     public List<ServiceInstance> getInstances(String serviceId) {
         return lists.instances(serviceId);
     }

@@ -22,6 +22,11 @@ public final class MusterReactiveDiscoveryClient implements ReactiveDiscoveryCli
     }
 
     @Override
+    public int getOrder() {
+        return ServiceLists.ORDER;
+    }
+
+    @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
         Flux<ServiceInstance> instances = Flux.defer(() -> Flux.fromIterable(lists.instances(serviceId)));
         return Flux.defer(

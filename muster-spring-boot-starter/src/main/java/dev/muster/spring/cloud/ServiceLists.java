@@ -20,6 +20,8 @@ import org.springframework.context.ApplicationEventPublisher;
  * without a further cache. Thread-safe.
  */
 public final class ServiceLists implements AutoCloseable {
+    /** Before the clients of other registries, which Spring Cloud asks if this one has no instances. Their default is 0. */
+    static final int ORDER = -1;
     /** Beyond this number, the list that was not used for the longest time is closed. */
     private static final int MAX_LISTS = 1_000;
 
@@ -45,6 +47,11 @@ public final class ServiceLists implements AutoCloseable {
     /** Returns whether a call of {@link #instances} does not block. */
     boolean isReady(String service) {
         return list(service).view.current().isPresent();
+    }
+
+    /** Returns whether the list of the service has arrived and has no serving instance. Does not block. */
+    boolean isKnownToBeEmpty(String service) {
+        return isReady(service) && instances(service).isEmpty();
     }
 
     private ServiceList list(String service) {

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.spring;
+
+import dev.muster.client.InstanceStatus;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ReflectionUtils;
+
+/** Takes the application from the lists while Actuator says that it is not healthy. Thread-safe. */
+final class HealthReports implements SmartInitializingSingleton, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HealthReports.class);
+    private static final String ENDPOINT = "healthEndpoint";
+
+    private final ApplicationContext beans;
+    private final ApplicationRegistration application;
+    private final Duration pause;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread created = new Thread(task, "muster-health");
+        created.setDaemon(true);
+        return created;
+    });
+
+    HealthReports(ApplicationContext beans, ApplicationRegistration application, Duration pause) {
+        this.beans = beans;
+        this.application = application;
+        this.pause = pause;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (!beans.containsBean(ENDPOINT)) {
+            throw new InvalidConfigurationPropertyValueException(
+                    "muster.discovery.health", true, "the application has no health endpoint of Spring Boot Actuator");
+        }
+        Object endpoint = beans.getBean(ENDPOINT);
+        var unused = thread.scheduleWithFixedDelay(() -> report(endpoint), 0, pause.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void report(Object endpoint) {
+        String status;
+        try {
+            status = status(endpoint);
+        } catch (RuntimeException e) {
+            LOG.warn("the health of the application is unknown, which counts as DOWN", e);
+            status = "DOWN";
+        }
+        boolean isHealthy = !status.equals("DOWN") && !status.equals("OUT_OF_SERVICE");
+        application.setHealth(isHealthy ? InstanceStatus.UP : InstanceStatus.DOWN);
+    }
+
+    /** The types of the endpoint are in another package since Spring Boot 4, so they are not named here. */
+    private static String status(Object endpoint) {
+        Object health =
+                ReflectionUtils.invokeMethod(ReflectionUtils.findMethod(endpoint.getClass(), "health"), endpoint);
+        return String.valueOf(
+                PropertyAccessorFactory.forBeanPropertyAccess(health).getPropertyValue("status.code"));
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.spring.cloud;
+
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
+import org.springframework.cache.support.NoOpCache;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
+
+/**
+ * The cache of the load balancer for the lists of one service. It has no effect while Muster lists the service: that list is a
+ * live copy, and a cache would delay its changes. Other registries may need a network call for each list. Thread-safe.
+ */
+final class CacheOfOthers implements LoadBalancerCacheManager {
+    private final String service;
+    private final ServiceLists lists;
+    private final LoadBalancerCacheManager caches;
+
+    CacheOfOthers(String service, ServiceLists lists, LoadBalancerCacheManager caches) {
+        this.service = service;
+        this.lists = lists;
+        this.caches = caches;
+    }
+
+    @Override
+    public @Nullable Cache getCache(String name) {
+        return lists.isKnownToBeEmpty(service) ? caches.getCache(name) : new NoOpCache(name);
+    }
+
+    @Override
+    public Collection<String> getCacheNames() {
+        return caches.getCacheNames();
+    }
+}

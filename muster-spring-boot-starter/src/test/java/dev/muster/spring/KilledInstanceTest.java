@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.muster.client.MusterClient;
+import dev.muster.client.ServiceInstance;
+import dev.muster.junit.MusterExtension;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.WebClient;
+
+/** Kills an instance while others call it. */
+@Tag("long")
+final class KilledInstanceTest {
+    /** The killed instance is in the list for this time. */
+    private static final Duration LEASE = Duration.ofSeconds(2);
+
+    private static final Duration MAX_START = Duration.ofMinutes(1);
+
+    @RegisterExtension
+    static final MusterExtension muster = new MusterExtension();
+
+    @RegisterExtension
+    final Applications applications = new Applications(muster);
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Application {
+        @Bean
+        @LoadBalanced
+        RestTemplate restTemplate() {
+            return new RestTemplate();
+        }
+
+        @Bean
+        @LoadBalanced
+        WebClient.Builder webClient() {
+            return WebClient.builder();
+        }
+    }
+
+    /** A process that answers with its name. The arguments are the registry and the name. */
+    static final class Instance {
+        public static void main(String[] arguments) throws IOException {
+            HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            byte[] name = arguments[1].getBytes(StandardCharsets.UTF_8);
+            server.createContext("/", exchange -> {
+                exchange.sendResponseHeaders(200, name.length);
+                exchange.getResponseBody().write(name);
+                exchange.close();
+            });
+            server.start();
+            MusterClient.builder()
+                    .endpoints(arguments[0])
+                    .sessionTtl(LEASE)
+                    .connect()
+                    .announce(ServiceInstance.of("orders", arguments[1])
+                            .endpoint("http", "127.0.0.1", server.getAddress().getPort()));
+        }
+    }
+
+    @Test
+    void callersWithRetriesDoNotNoticeAKilledInstance() throws Exception {
+        Process killed = start("o1");
+        Process other = start("o2");
+        ExecutorService callers = Executors.newCachedThreadPool();
+        try {
+            await().atMost(MAX_START)
+                    .until(() -> muster.client().lookup("orders").instances().size() == 2);
+            ConfigurableApplicationContext application = applications.run(
+                    Application.class,
+                    "shop",
+                    "--muster.discovery.register=false",
+                    "--spring.cloud.loadbalancer.retry.enabled=true");
+            RestTemplate blocking = application.getBean(RestTemplate.class);
+            WebClient reactive = application
+                    .getBean(WebClient.Builder.class)
+                    .baseUrl("http://orders")
+                    .build();
+            Set<String> answers = ConcurrentHashMap.newKeySet();
+            List<Future<?>> calls = List.of(
+                    callers.submit(() -> call(answers, () -> blocking.getForObject("http://orders/", String.class))),
+                    callers.submit(() -> call(
+                            answers,
+                            () -> reactive.get()
+                                    .retrieve()
+                                    .bodyToMono(String.class)
+                                    .block())));
+            await().until(() -> answers.contains("o1") && answers.contains("o2"));
+
+            killed.destroyForcibly().waitFor();
+            muster.await("orders", 1);
+            // They end only when a call fails.
+            assertThat(calls).noneMatch(Future::isDone);
+        } finally {
+            callers.shutdownNow();
+            killed.destroyForcibly();
+            other.destroyForcibly();
+        }
+    }
+
+    private static void call(Set<String> answers, Supplier<String> request) {
+        while (!Thread.currentThread().isInterrupted()) {
+            answers.add(request.get());
+        }
+    }
+
+    private static Process start(String name) throws IOException {
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Instance.class.getName(),
+                        muster.endpoint(),
+                        name)
+                .redirectErrorStream(true)
+                .redirectOutput(new File("target/" + name + ".log"))
+                .start();
+    }
+}

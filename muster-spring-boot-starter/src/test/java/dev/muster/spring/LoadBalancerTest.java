@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.spring;
+
+import static dev.muster.spring.Applications.port;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.client.ServiceInstance;
+import dev.muster.junit.MusterExtension;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.web.client.ResourceAccessException;
+import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.WebClient;
+
+/** Checks that the load balancer of Spring Cloud works as its documentation says. */
+final class LoadBalancerTest {
+    @RegisterExtension
+    static final MusterExtension muster = new MusterExtension();
+
+    @RegisterExtension
+    final Applications applications = new Applications(muster);
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Application {
+        @Bean
+        @LoadBalanced
+        RestTemplate restTemplate() {
+            return new RestTemplate();
+        }
+    }
+
+    /** The client for health checks is not balanced itself. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class ApplicationWithHealthChecks {
+        @Bean
+        WebClient.Builder webClient() {
+            return WebClient.builder();
+        }
+    }
+
+    @Test
+    void weightsApplyIfTheApplicationSelectsThem() {
+        register(ServiceInstance.of("orders", "o1").weight(100), 1);
+        register(ServiceInstance.of("orders", "o2").weight(300), 2);
+
+        assertThat(calls(run("--spring.cloud.loadbalancer.configurations=weighted"), 8))
+                .containsExactlyInAnyOrderEntriesOf(Map.of("o1", 2L, "o2", 6L));
+        assertThat(calls(run(), 8)).containsExactlyInAnyOrderEntriesOf(Map.of("o1", 4L, "o2", 4L));
+    }
+
+    @Test
+    void theSameInstanceIsPreferredIfTheApplicationSelectsThat() {
+        register(ServiceInstance.of("orders", "o1"), 1);
+        register(ServiceInstance.of("orders", "o2"), 2);
+        assertThat(calls(run("--spring.cloud.loadbalancer.clients.orders.configurations=same-instance-preference"), 8))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "zone-preference"})
+    void instancesInTheZoneOfTheApplicationArePreferred(String chain) {
+        register(ServiceInstance.of("orders", "o1").zone("a"), 1);
+        register(ServiceInstance.of("orders", "o2").zone("b"), 2);
+        assertThat(calls(run("--muster.zone=b", "--spring.cloud.loadbalancer.configurations=" + chain), 4))
+                .containsOnlyKeys("o2");
+    }
+
+    @Test
+    void anInstanceWhoseHealthCheckFailsIsLeftOut() throws IOException {
+        ConfigurableApplicationContext application = applications.run(
+                ApplicationWithHealthChecks.class,
+                "shop",
+                "--muster.discovery.register=false",
+                "--spring.cloud.loadbalancer.configurations=health-check");
+        register(ServiceInstance.of("orders", "healthy"), port(application));
+        register(ServiceInstance.of("orders", "dead"), closedPort());
+        assertThat(calls(application, 4)).containsOnlyKeys("healthy");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reactive", "blocking"})
+    void anInstanceThatRefusesConnectionsIsLeftOutUnlessItIsTheLast(String disabled) throws IOException {
+        ConfigurableApplicationContext application = run("--spring.cloud.discovery." + disabled + ".enabled=false");
+        register(ServiceInstance.of("orders", "dead"), closedPort());
+        RestTemplate http = application.getBean(RestTemplate.class);
+        assertThatThrownBy(() -> http.getForObject("http://orders/actuator/health", String.class))
+                .isInstanceOf(ResourceAccessException.class);
+        assertThat(calls(application, 1)).containsOnlyKeys("dead");
+
+        register(ServiceInstance.of("orders", "healthy"), port(application));
+        await().untilAsserted(() -> assertThat(calls(application, 4)).containsOnlyKeys("healthy"));
+        assertThat(http.getForObject("http://orders/actuator/health", String.class))
+                .contains("UP");
+    }
+
+    private ConfigurableApplicationContext run(String... arguments) {
+        return applications.run(
+                Application.class,
+                "shop",
+                Stream.concat(Stream.of(arguments), Stream.of("--muster.discovery.register=false"))
+                        .toArray(String[]::new));
+    }
+
+    private static void register(ServiceInstance instance, int port) {
+        muster.client().register(instance.endpoint("http", "127.0.0.1", port));
+    }
+
+    /** Returns how often each instance is selected. */
+    private static Map<String, Long> calls(ConfigurableApplicationContext application, int count) {
+        LoadBalancerClient balancer = application.getBean(LoadBalancerClient.class);
+        List<String> selected = Stream.generate(() -> balancer.choose("orders").getInstanceId())
+                .limit(count)
+                .toList();
+        return selected.stream().collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+    }
+
+    private static int closedPort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+}
