@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import dev.muster.keeper.archive.IncidentArchive;
 import dev.muster.keeper.journal.Incident;
 import dev.muster.keeper.journal.Journal;
+import dev.muster.keeper.unit.UnitKeeper;
 import dev.muster.keeper.unit.UnitStateMachine;
 import java.time.Duration;
 import java.time.Instant;
@@ -168,7 +169,7 @@ final class ControlCommands {
         journal.newest(MAX_INCIDENTS, each -> each.id().equals(id)).forEach(each -> all.add(JSON.toJsonTree(each)));
         if (all.isEmpty()) {
             throw new IllegalArgumentException(
-                    "incident " + id + " (expected: one of the journal; see 'muster keeper incidents')");
+                    "incident " + id + " (expected: the id of an incident; see 'muster keeper incidents')");
         }
         JsonObject answer = new JsonObject();
         answer.add("incidents", all);

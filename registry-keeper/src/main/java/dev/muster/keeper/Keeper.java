@@ -13,11 +13,18 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.memory.Replacement.EventType;
 import dev.muster.keeper.probe.Prober;
+import dev.muster.keeper.process.DaemonThreads;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.Signals;
 import dev.muster.keeper.registration.UnitRegistrations;
 import dev.muster.keeper.unit.IncidentType;
+import dev.muster.keeper.unit.KeeperContext;
+import dev.muster.keeper.unit.PortAllocator;
+import dev.muster.keeper.unit.SteadyClock;
+import dev.muster.keeper.unit.UnitFile;
+import dev.muster.keeper.unit.UnitInstances;
+import dev.muster.keeper.unit.UnitKeeper;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -58,8 +65,9 @@ final class Keeper implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-    private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, ""));
-    private final ExecutorService workers = Executors.newCachedThreadPool(task -> daemon(task, "-work"));
+    private final ScheduledExecutorService loop =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("muster-keeper"));
+    private final ExecutorService workers = Executors.newCachedThreadPool(DaemonThreads.named("muster-keeper-work"));
     private final Prober prober = new Prober();
     private final Map<String, UnitKeeper> units = Collections.synchronizedMap(new LinkedHashMap<>());
     private final FileChannel lock;
@@ -184,8 +192,9 @@ final class Keeper implements AutoCloseable {
                     .filter(name -> !defined.contains(name) && !invalid.containsKey(name))
                     .forEach(name -> invalid.put(
                             name,
-                            "its manifest is gone; what runs of it is not kept (see " + folder.resolve(name)
-                                    + UnitFile.ENDING + ", end it, then remove that file)"));
+                            "its manifest is missing, so its running process is not supervised (see "
+                                    + folder.resolve(name) + UnitFile.ENDING
+                                    + ", stop the process, then delete that file)"));
         }
     }
 
@@ -316,11 +325,5 @@ final class Keeper implements AutoCloseable {
         Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
-    }
-
-    private static Thread daemon(Runnable task, String suffix) {
-        Thread thread = new Thread(task, "muster-keeper" + suffix);
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
+import dev.muster.keeper.process.DaemonThreads;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,11 +39,8 @@ final class LogRotation implements AutoCloseable {
     private static final String ENDING = ".log";
 
     private final Path data;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread created = new Thread(task, "muster-keeper-logs");
-        created.setDaemon(true);
-        return created;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("muster-keeper-logs"));
 
     /** Checks the logs of all units and of a background keeper once a second. */
     LogRotation(Path data) {
@@ -106,7 +104,7 @@ final class LogRotation implements AutoCloseable {
                 position += from.transferTo(position, end - position, to);
             }
         } catch (IOException e) {
-            LOG.warn("lost the oldest lines of a log: {}", e.toString());
+            LOG.warn("the oldest lines of a log were lost: {}", e.toString());
         }
     }
 

@@ -72,7 +72,7 @@ public final class Main {
             Path pidFile = config.data().resolve(Daemon.PID_FILE);
             Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(keeper, pidFile), "muster-stop"));
-            LOG.info("keeping what {} defines; the state is in {}", config.manifests(), config.data());
+            LOG.info("supervising the units in {}; the state is in {}", config.manifests(), config.data());
             waitForever(watched ? Optional.of(Daemon.ofCurrentProcess(config.data())) : Optional.empty());
         } catch (KeeperException e) {
             LOG.error("{}", e.getMessage());
@@ -100,7 +100,7 @@ public final class Main {
             Files.deleteIfExists(pidFile);
             keeper.close();
         } catch (IOException e) {
-            LOG.warn("cannot shut down in order: {}", e.toString());
+            LOG.warn("the shutdown failed: {}", e.toString());
         }
         Runtime.getRuntime().halt(ExitCode.OK.number());
     }

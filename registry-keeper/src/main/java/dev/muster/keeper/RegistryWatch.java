@@ -5,6 +5,7 @@ import dev.muster.client.ClusterAdmin;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
+import dev.muster.keeper.process.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,11 +25,8 @@ final class RegistryWatch implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(5);
 
     private final ClusterAdmin cluster;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread created = new Thread(task, "muster-registry-watch");
-        created.setDaemon(true);
-        return created;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("muster-registry-watch"));
     /** Confined to the thread, which is also the only writer of {@link #problem}. */
     private Optional<String> servingEndpoint = Optional.empty();
 
@@ -84,7 +82,7 @@ final class RegistryWatch implements AutoCloseable {
                         each.failure().map(MusterException::detail).orElse("answers, but is not ready")))
                 .collect(Collectors.joining(
                         ", ",
-                        "no node of the registry serves, so changes of registrations wait; tried: ",
+                        "no node of the registry serves, so changes of registrations are delayed; tried: ",
                         "; set --endpoints or MUSTER_ENDPOINTS of the keeper if these are not the nodes"));
     }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -42,6 +43,7 @@ final class DaemonTest {
         await().atMost(TestHost.TIMEOUT).until(() -> host.daemon().isEmpty());
     }
 
+    @Tag("long")
     @Test
     void killedKeeperIsFollowedByAnotherAndSoIsItsWatcherUntilItIsToldToEnd() throws Exception {
         host.startDaemon();

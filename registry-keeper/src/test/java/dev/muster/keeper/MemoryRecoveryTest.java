@@ -10,7 +10,7 @@ import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.memory.AttachException;
 import dev.muster.keeper.memory.AttachedJvm;
 import dev.muster.keeper.memory.FaultyService;
-import dev.muster.keeper.memory.JvmProcess;
+import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -286,7 +286,10 @@ final class MemoryRecoveryTest {
         return await().atMost(TestHost.TIMEOUT)
                 .ignoreExceptionsInstanceOf(AttachException.class)
                 .until(
-                        () -> new AttachedJvm(JvmProcess.of(pid).orElseThrow()).run("VM.flags", Duration.ofSeconds(20)),
+                        () -> new AttachedJvm(
+                                        new Processes(),
+                                        new Processes().find(pid).orElseThrow())
+                                .run("VM.flags", Duration.ofSeconds(20)),
                         flags -> !flags.isEmpty());
     }
 }

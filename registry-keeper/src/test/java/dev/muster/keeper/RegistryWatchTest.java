@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,6 +34,7 @@ final class RegistryWatchTest {
         host.close();
     }
 
+    @Tag("long")
     @Test
     void registryThatCannotBeReachedIsShownWithTheEndpointsThatWereTried() throws Exception {
         int port;

@@ -133,7 +133,7 @@ final class UnitKeeperTest {
         host.awaitRestarted("orders", orders);
         System.out.println(
                 "a killed adopted process ran again after " + (System.nanoTime() - start) / 1_000_000 + " ms");
-        assertThat(host.incidents("orders").get(0)).contains("ended unseen");
+        assertThat(host.incidents("orders").get(0)).contains("ended while no keeper observed it");
         assertThat(host.pid("payments")).isEqualTo(payments);
     }
 
@@ -177,7 +177,7 @@ final class UnitKeeperTest {
 
         host.awaitRestarted("orders", pid);
         assertThat(TestHost.isAlive(pid)).isFalse();
-        assertThat(host.incidents("orders").get(0)).isEqualTo("PROCESS_HUNG orders.2 process " + pid + " is frozen");
+        assertThat(host.incidents("orders").get(0)).isEqualTo("PROCESS_HUNG orders.2 process " + pid + " is suspended");
     }
 
     @Test
@@ -283,10 +283,12 @@ final class UnitKeeperTest {
 
         await().atMost(TestHost.TIMEOUT)
                 .ignoreExceptions()
-                .until(() -> host.status("orders")
-                        .get("note")
-                        .getAsString()
-                        .contains("lacks letters of Köln (expected: UTF-8; start the keeper with LANG=C.UTF-8)"));
+                .until(
+                        () -> host.status("orders")
+                                .get("note")
+                                .getAsString()
+                                .contains(
+                                        "does not support some characters of Köln (expected: UTF-8; start the keeper with LANG=C.UTF-8)"));
         assertThat(host.log("orders")).isEmpty();
     }
 
@@ -387,7 +389,7 @@ final class UnitKeeperTest {
         String manifest = Files.readString(file);
         Files.delete(file);
         host.start();
-        assertThat(host.status("orders").get("note").getAsString()).startsWith("its manifest is gone");
+        assertThat(host.status("orders").get("note").getAsString()).startsWith("its manifest is missing");
         assertThat(TestHost.isAlive(pid)).isTrue();
         host.stop();
         host.unit("orders", manifest);

@@ -79,7 +79,8 @@ public final class IncidentArchive {
         IncidentArchive archive = new IncidentArchive(root, bounds, clock);
         try {
             if (Files.isSymbolicLink(root)) {
-                throw new ArchiveException(root + " is a link (expected: a folder); name the folder itself", null);
+                throw new ArchiveException(
+                        root + " is a link (expected: a folder); use the path of the folder itself", null);
             }
             Files.createDirectories(root);
             Files.setPosixFilePermissions(root, PosixFilePermissions.fromString(OWNER_ONLY));
@@ -113,8 +114,8 @@ public final class IncidentArchive {
     /** The reason why a file of this size must not be added; empty if it may be added. Does not delete anything. */
     public Optional<String> refusal(long bytes) {
         if (bytes > bounds.maxBytes()) {
-            return Optional.of("it needs " + bytes + " bytes and the archive keeps " + bounds.maxBytes()
-                    + " in all; raise that bound");
+            return Optional.of("it needs " + bytes + " bytes, and the archive is limited to " + bounds.maxBytes()
+                    + "; increase the limit");
         }
         try {
             long free = Files.getFileStore(root).getUsableSpace();

@@ -4,6 +4,7 @@ package dev.muster.keeper.control;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import dev.muster.keeper.process.DaemonThreads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -55,8 +56,13 @@ public final class ControlSocket implements AutoCloseable {
         this.socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         socket.bind(UnixDomainSocketAddress.of(path));
         this.threads = new ThreadPoolExecutor(
-                0, MAX_CLIENTS + 1, TIMEOUT_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> daemon(task));
-        this.deadlines = Executors.newSingleThreadScheduledExecutor(task -> daemon(task));
+                0,
+                MAX_CLIENTS + 1,
+                TIMEOUT_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                DaemonThreads.named("muster-control"));
+        this.deadlines = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("muster-control"));
         threads.execute(this::accept);
     }
 
@@ -107,7 +113,7 @@ public final class ControlSocket implements AutoCloseable {
         try {
             return commands.apply(JsonParser.parseString(line).getAsJsonObject());
         } catch (JsonParseException | IllegalStateException e) {
-            return failure("not an order (expected: one JSON object on one line)");
+            return failure("not a command (expected: one JSON object on one line)");
         } catch (IllegalArgumentException e) {
             return failure(String.valueOf(e.getMessage()));
         }
@@ -143,11 +149,5 @@ public final class ControlSocket implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("a client closed its connection", e);
         }
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "muster-control");
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -174,14 +174,14 @@ final class Route {
 
     private String problem() {
         if (!rejectionReason.isEmpty()) {
-            return "the new routes to " + definition.service() + " are kept back, those of before stay: "
+            return "the new routes to " + definition.service() + " were not activated, and the previous ones stay: "
                     + rejectionReason;
         }
         return leftOut.isEmpty()
                 ? ""
-                : "the routes to " + definition.service() + " leave out "
+                : "the routes to " + definition.service() + " do not contain "
                         + leftOut.keySet().stream().map(Upstream::toString).collect(Collectors.joining(", "))
-                        + ", all others are in place: "
+                        + ", but all others: "
                         + leftOut.values().stream().distinct().collect(Collectors.joining("; "));
     }
 }

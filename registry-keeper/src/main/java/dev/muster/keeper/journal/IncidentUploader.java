@@ -8,6 +8,7 @@ import dev.muster.client.EventType;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
+import dev.muster.keeper.process.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,8 +49,7 @@ public final class IncidentUploader implements AutoCloseable {
     public IncidentUploader(Journal journal, MusterClient client) {
         this.journal = journal;
         this.client = client;
-        thread = new Thread(this::run, "muster-upload");
-        thread.setDaemon(true);
+        thread = DaemonThreads.named("muster-upload").newThread(this::run);
         thread.start();
     }
 

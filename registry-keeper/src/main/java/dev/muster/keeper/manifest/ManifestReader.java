@@ -106,9 +106,12 @@ final class ManifestReader {
                 memory(top),
                 routes(top));
         top.reportUnknownKeys();
-        if (!manifest.routes().isEmpty()
-                && (manifest.check().isEmpty() || manifest.reload().isEmpty())) {
-            top.addProblem("routes", "without check or reload (expected: both, to try them and to have them read)");
+        if ((manifest.check().isEmpty() || manifest.reload().isEmpty())
+                && manifest.routes().stream().anyMatch(route -> route.template().isEmpty())) {
+            top.addProblem(
+                    "routes",
+                    "without check or reload (expected: both for nginx; programs that watch their files need a"
+                            + " template)");
         }
         return manifest;
     }
@@ -194,7 +197,7 @@ final class ManifestReader {
         boolean automatic = block.find("port", Function.identity()).orElse("").equalsIgnoreCase("auto");
         Optional<Integer> fixed = automatic ? Optional.empty() : block.find("port", ManifestReader::portOrAuto);
         if (!block.has("port")) {
-            block.addProblem("port", "missing (expected: a port, or auto for one of the keeper's range)");
+            block.addProblem("port", "missing (expected: a port, or auto for a port from the range of the keeper)");
         }
         Address address = new Address(
                 name,
@@ -312,9 +315,10 @@ final class ManifestReader {
         return argv.isEmpty() ? Optional.empty() : Optional.of(new Target.Exec(argv));
     }
 
+    /** {@link URI} finds no host in a URL whose host name has an underscore, but connections to it work. */
     private static boolean isHttp(String url) {
         try {
-            URI uri = URI.create(url);
+            URI uri = URI.create(url.replace('_', 'a'));
             return uri.getHost() != null && ("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()));
         } catch (IllegalArgumentException e) {
             return false;
@@ -330,7 +334,7 @@ final class ManifestReader {
                 return new int[] {k, n};
             }
         }
-        throw new IllegalArgumentException("so many of the last so many, up to " + MAX_ANSWERS + ": 2 of 3");
+        throw new IllegalArgumentException("N of M, with M up to " + MAX_ANSWERS + ", for example 2 of 3");
     }
 
     // ---- policies -------------------------------------------------------------------------------------------------

@@ -47,7 +47,7 @@ public record Manifests(List<Manifest> units, Map<String, String> problems, Map<
             String name = String.valueOf(file.getFileName());
             Matcher other = MISNAMED.matcher(name);
             if (!name.endsWith(ENDING) && other.matches()) {
-                misnamed.put(name, "no keeper reads this name (expected: " + other.group(1) + ENDING + "); rename it");
+                misnamed.put(name, "not the name of a manifest (expected: " + other.group(1) + ENDING + "); rename it");
             }
             if (name.endsWith(ENDING) || file.equals(place)) {
                 String unit = unit(name);
@@ -114,7 +114,7 @@ public record Manifests(List<Manifest> units, Map<String, String> problems, Map<
                 }
             }
             findCycle(manifest.unit(), all)
-                    .ifPresent(cycle -> problems.add("after: a circle: " + String.join(" -> ", cycle)
+                    .ifPresent(cycle -> problems.add("after: a cycle: " + String.join(" -> ", cycle)
                             + " (expected: an order) [" + manifest.unit() + ENDING + "]"));
             if (!problems.isEmpty()) {
                 valid.remove(manifest.unit());

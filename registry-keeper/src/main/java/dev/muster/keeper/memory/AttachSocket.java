@@ -3,6 +3,8 @@ package dev.muster.keeper.memory;
 
 import dev.muster.keeper.memory.AttachException.Kind;
 import dev.muster.keeper.process.KillCommand;
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -36,12 +38,18 @@ final class AttachSocket {
 
     private static final Logger LOG = LoggerFactory.getLogger(AttachSocket.class);
 
-    private final JvmProcess process;
+    private final Processes processes;
+    private final ProcessId process;
+    /** What {@code /proc} contains about the process. */
+    private final Path proc;
+
     private int signals;
     private boolean requested;
 
-    AttachSocket(JvmProcess process) {
+    AttachSocket(Processes processes, ProcessId process) {
+        this.processes = processes;
         this.process = process;
+        this.proc = Path.of("/proc", Long.toString(process.pid()));
     }
 
     /**
@@ -52,7 +60,7 @@ final class AttachSocket {
      */
     Path path() throws IOException {
         Path socket = temporaryFile(".java_pid");
-        if (!process.isAlive()) {
+        if (!processes.isAlive(process)) {
             throw processEnded();
         }
         int owner = (Integer) Files.getAttribute(socket, "unix:uid", LinkOption.NOFOLLOW_LINKS);
@@ -71,7 +79,7 @@ final class AttachSocket {
      * @throws AttachException GONE, or REFUSED if the process is not a JVM or has disabled the mechanism
      */
     boolean requestSocket() throws IOException {
-        if (!process.isAlive()) {
+        if (!processes.isAlive(process)) {
             throw processEnded();
         }
         if (signals == MAX_SIGNALS) {
@@ -123,16 +131,16 @@ final class AttachSocket {
      * its process id now.
      */
     AttachException connectionRefused(Path socket, IOException cause) throws IOException {
-        if (!process.isAlive()) {
+        if (!processes.isAlive(process)) {
             return processEnded();
         }
         return isJvm()
-                ? new AttachException(Kind.REFUSED, socket + " cannot be connected to: " + cause.getMessage())
+                ? new AttachException(Kind.REFUSED, socket + " does not accept a connection: " + cause.getMessage())
                 : notAJvm();
     }
 
     private boolean isJvm() throws IOException {
-        return Files.readString(process.proc().resolve("maps")).contains("/libjvm.so");
+        return Files.readString(proc.resolve("maps")).contains("/libjvm.so");
     }
 
     private AttachException notAJvm() {
@@ -145,11 +153,11 @@ final class AttachSocket {
      */
     private Path temporaryFile(String name) throws IOException {
         List<String> pids = status("NSpid:");
-        return process.proc().resolve("root/tmp").resolve(name + pids.get(pids.size() - 1));
+        return proc.resolve("root/tmp").resolve(name + pids.get(pids.size() - 1));
     }
 
     private int owner() throws IOException {
-        return (Integer) Files.getAttribute(process.proc(), "unix:uid");
+        return (Integer) Files.getAttribute(proc, "unix:uid");
     }
 
     private Duration age() throws IOException {
@@ -159,13 +167,13 @@ final class AttachSocket {
     }
 
     private List<String> status(String key) throws IOException {
-        try (var lines = Files.lines(process.proc().resolve("status"))) {
+        try (var lines = Files.lines(proc.resolve("status"))) {
             return lines.filter(line -> line.startsWith(key))
                     .map(line -> List.of(line.substring(key.length()).strip().split("\\s+", -1)))
                     .findFirst()
                     .orElseThrow(this::processEnded);
         } catch (IOException | UncheckedIOException e) {
-            if (process.isAlive()) {
+            if (processes.isAlive(process)) {
                 throw e;
             }
             throw processEnded();

@@ -2,6 +2,8 @@
 package dev.muster.keeper.memory;
 
 import dev.muster.keeper.memory.AttachException.Kind;
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,16 +36,18 @@ public final class AttachedJvm {
     private static final int MAX_CODE_CHARS = 11;
     private static final long SOCKET_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final JvmProcess process;
+    private final Processes processes;
+    private final ProcessId process;
     private final AttachSocket socket;
 
     /** Does not connect to the JVM yet. */
-    public AttachedJvm(JvmProcess process) {
+    public AttachedJvm(Processes processes, ProcessId process) {
+        this.processes = processes;
         this.process = process;
-        this.socket = new AttachSocket(process);
+        this.socket = new AttachSocket(processes, process);
     }
 
-    public JvmProcess process() {
+    public ProcessId process() {
         return process;
     }
 
@@ -130,7 +134,7 @@ public final class AttachedJvm {
             throw socket.connectionRefused(path, e);
         }
         if (!connected) {
-            throw new AttachException(Kind.SILENT, "the JVM " + process.pid() + " takes no further command");
+            throw new AttachException(Kind.SILENT, "the JVM " + process.pid() + " accepts no further command");
         }
     }
 
@@ -167,7 +171,7 @@ public final class AttachedJvm {
                     code.append(next);
                 }
                 if (code.length() > MAX_CODE_CHARS) {
-                    throw new AttachException(Kind.REFUSED, "process " + process.pid() + " answers as no JVM does");
+                    throw new AttachException(Kind.REFUSED, "process " + process.pid() + " sent an invalid response");
                 }
             }
             OutputStream to = code.toString().equals("0") ? answer : refusal;
@@ -192,16 +196,16 @@ public final class AttachedJvm {
 
     private void checkDeadline(long deadline) throws AttachException {
         if (System.nanoTime() - deadline >= 0 || Thread.currentThread().isInterrupted()) {
-            throw process.isAlive()
-                    ? new AttachException(Kind.SILENT, "the JVM " + process.pid() + " gave no answer in time")
+            throw processes.isAlive(process)
+                    ? new AttachException(Kind.SILENT, "the JVM " + process.pid() + " did not answer in time")
                     : socket.processEnded();
         }
     }
 
     private AttachException connectionBroken(IOException e) {
-        return process.isAlive()
+        return processes.isAlive(process)
                 ? new AttachException(
-                        Kind.SILENT, "the JVM " + process.pid() + " broke off its answer: " + e.getMessage())
+                        Kind.SILENT, "the JVM " + process.pid() + " interrupted its response: " + e.getMessage())
                 : socket.processEnded();
     }
 

@@ -23,8 +23,6 @@ public sealed interface MemoryGrowth {
 
     /** The reason for not replacing an instance after a memory error. */
     enum Reason {
-        /** The policy disables replacements. */
-        DISABLED,
         /** The maximum number of replacements did not solve the problem. */
         MAX_RESTARTS,
         /** The size has reached its cap. */

@@ -6,16 +6,14 @@ import java.util.Map;
 /**
  * The limits for growing memory sizes after memory errors. Immutable.
  *
- * @param enabled whether memory errors cause replacements
  * @param growthPercent the growth for each replacement, 1 to 100
  * @param caps the maximum size in bytes for each option; other options have no cap
  * @param maxRestarts the maximum number of consecutive replacements, 0 to 100
  * @param reserveBytes the host memory that must remain free, at least 0
  */
-public record MemoryPolicy(
-        boolean enabled, int growthPercent, Map<MemoryOption, Long> caps, int maxRestarts, long reserveBytes) {
-    /** The keeper uses only the 64 MiB of free host memory. The other limits of a unit come from its manifest. */
-    public static final MemoryPolicy DEFAULT = new MemoryPolicy(true, 15, Map.of(), 4, 64 * MemoryOption.MIB);
+public record MemoryPolicy(int growthPercent, Map<MemoryOption, Long> caps, int maxRestarts, long reserveBytes) {
+    /** The host memory that the keeper leaves free. */
+    public static final long RESERVE_BYTES = 64 * MemoryOption.MIB;
 
     private static final int MAX_PERCENT = 100;
     private static final int MAX_RESTARTS = 100;

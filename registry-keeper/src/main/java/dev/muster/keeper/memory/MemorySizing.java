@@ -35,9 +35,6 @@ public final class MemorySizing {
             Map<MemoryOption, Long> effectiveSizes,
             int restarts,
             long hostFreeBytes) {
-        if (!policy.enabled()) {
-            return new Refused(Reason.DISABLED, "the memory policy of this service is off");
-        }
         Optional<MemoryOption> matchingOption = MemoryOption.forError(kind);
         if (matchingOption.isEmpty()) {
             return new Refused(Reason.NO_KNOB, kind + ": no size of the JVM helps; see the stack traces in the bundle");
@@ -53,8 +50,8 @@ public final class MemorySizing {
         if (from.isEmpty()) {
             return new Refused(
                     Reason.UNKNOWN_SIZE,
-                    "the present size is not known; set " + option.option(MemoryOption.GIB)
-                            + " or alike in the manifest");
+                    "the current size is unknown; set " + option.option(MemoryOption.GIB)
+                            + " or a similar option in the manifest");
         }
         return grow(option, from.get(), launch, effectiveSizes, hostFreeBytes);
     }
@@ -102,7 +99,7 @@ public final class MemorySizing {
             return new Refused(
                     Reason.NO_HOST_MEMORY,
                     "a second instance beside the old one needs " + MemorySize.print(requiredBytes)
-                            + " and the host can give "
+                            + " and the host can provide "
                             + MemorySize.print(Math.max(0, hostFreeBytes)) + ", of which "
                             + MemorySize.print(policy.reserveBytes()) + " stay free; free memory or lower the size");
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +60,7 @@ public final class MemoryWatch implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
     private volatile State state = State.STARTING;
-    private volatile String reason = "not asked yet";
+    private volatile String reason = "not checked yet";
     private volatile ErrorCounts reported;
 
     private MemoryWatch(AttachedJvm jvm, MemoryProbe probe, ErrorCounts reported, Listener listener) {
@@ -74,6 +76,7 @@ public final class MemoryWatch implements AutoCloseable {
     /**
      * Starts a watch.
      *
+     * @param processes finds processes of this host
      * @param process the JVM, which may still be starting
      * @param log the log file of the process, read from its present end. Without it, the watch does not detect errors
      *     of direct buffers and finds the location of other errors less often
@@ -82,8 +85,13 @@ public final class MemoryWatch implements AutoCloseable {
      * @param clock the clock for the times in reports
      */
     public static MemoryWatch start(
-            JvmProcess process, Optional<Path> log, ErrorCounts reported, Listener listener, InstantSource clock) {
-        AttachedJvm jvm = new AttachedJvm(process);
+            Processes processes,
+            ProcessId process,
+            Optional<Path> log,
+            ErrorCounts reported,
+            Listener listener,
+            InstantSource clock) {
+        AttachedJvm jvm = new AttachedJvm(processes, process);
         MemoryProbe probe = new MemoryProbe(jvm, reported, log.map(LogFollower::new), clock, System::nanoTime);
         MemoryWatch watch = new MemoryWatch(jvm, probe, reported, listener);
         watch.thread.start();
@@ -170,7 +178,7 @@ public final class MemoryWatch implements AutoCloseable {
                     },
                     String.valueOf(e.getMessage()));
         } else {
-            setState(State.REFUSED, "the JVM " + jvm.process().pid() + " cannot be asked: " + e);
+            setState(State.REFUSED, "the JVM " + jvm.process().pid() + " does not answer: " + e);
         }
     }
 

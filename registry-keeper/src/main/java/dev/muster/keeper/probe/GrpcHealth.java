@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.probe;
 
+import dev.muster.address.HostResolver;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -41,7 +42,8 @@ final class GrpcHealth {
      * server.
      */
     static boolean isServing(String host, int port, String service, Duration timeout) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress(host, port)
+        String address = (host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]") + ":" + port;
+        ManagedChannel channel = NettyChannelBuilder.forTarget(HostResolver.target(address, 0))
                 .usePlaintext()
                 .directExecutor()
                 .disableServiceConfigLookUp()

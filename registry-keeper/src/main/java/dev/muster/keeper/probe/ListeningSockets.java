@@ -37,7 +37,7 @@ final class ListeningSockets {
                 }
             }
         }
-        throw new IOException("nobody listens on port " + port);
+        throw new IOException("no process listens on port " + port);
     }
 
     /** The kernel prints each group of four bytes as a number in the host's byte order. */

@@ -3,6 +3,7 @@ package dev.muster.keeper.probe;
 
 import dev.muster.keeper.manifest.Manifest.Target;
 import dev.muster.keeper.manifest.Template;
+import dev.muster.keeper.process.DaemonThreads;
 import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -25,11 +26,7 @@ public final class Prober implements AutoCloseable {
     private static final int MIN_SUCCESS_STATUS = 200;
     private static final int MIN_ERROR_STATUS = 400;
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "muster-probe");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("muster-probe"));
 
     /** Runs one check. The future never fails, and completes no later than the timeout. */
     public CompletableFuture<Boolean> probe(Target target, Map<String, Integer> ports, Duration timeout) {

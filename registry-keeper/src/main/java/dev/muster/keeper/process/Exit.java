@@ -54,8 +54,8 @@ public record Exit(Cause cause, int code) {
                     case SIGABRT -> "SIGABRT";
                     default -> "signal " + code;
                 };
-            case KERNEL_OOM -> "killed by the kernel for want of memory";
-            case UNKNOWN -> "ended unseen";
+            case KERNEL_OOM -> "killed by the kernel because the memory was exhausted";
+            case UNKNOWN -> "ended while no keeper observed it";
         };
     }
 }

@@ -78,8 +78,8 @@ public final class Launcher {
         CharsetEncoder encoder = Charset.forName(encoding).newEncoder();
         for (String text : texts) {
             if (!encoder.canEncode(text)) {
-                throw new IOException("the locale of the keeper (" + encoding + ") lacks letters of " + text
-                        + " (expected: UTF-8; start the keeper with LANG=C.UTF-8)");
+                throw new IOException("the locale of the keeper (" + encoding + ") does not support some characters of "
+                        + text + " (expected: UTF-8; start the keeper with LANG=C.UTF-8)");
             }
         }
     }

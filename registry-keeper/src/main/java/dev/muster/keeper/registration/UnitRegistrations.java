@@ -9,6 +9,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
+import dev.muster.keeper.process.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,11 +97,7 @@ public final class UnitRegistrations implements AutoCloseable {
         this.client = client;
         this.owners = new InstanceOwners(client, keeper);
         this.listener = listener;
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread created = new Thread(task, "muster-registrations");
-            created.setDaemon(true);
-            return created;
-        });
+        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("muster-registrations"));
     }
 
     /** Sets the desired registration of a unit; empty means deregistered. Returns immediately. */

@@ -381,7 +381,7 @@ public final class UnitStateMachine {
                 reason + "; started again " + restarts.size() + " times in "
                         + format(manifest.restart().window())
                         + (manifest.restart().budget() == 0
-                                ? ", not started again until an operator does"
+                                ? ", not started again until an operator starts it"
                                 : ", tried every " + format(maxRetryDelay()) + " from now on"));
         gaveUp = true;
         endedAt = null;
@@ -391,7 +391,7 @@ public final class UnitStateMachine {
     /** Records the restart of a unit that was given up and now runs again. */
     private void recovered() {
         ProcessId running = process;
-        recordIncident(IncidentType.before(manifest.kind()), starts, "it was given up, and tried again");
+        recordIncident(IncidentType.before(manifest.kind()), starts, "its restart budget was used up; trying again");
         recordIncident(
                 IncidentType.after(manifest.kind()),
                 starts,

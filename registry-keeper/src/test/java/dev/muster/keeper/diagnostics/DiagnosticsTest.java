@@ -10,6 +10,7 @@ import com.google.gson.JsonParser;
 import dev.muster.keeper.diagnostics.Part.Outcome;
 import dev.muster.keeper.memory.AttachedJvm;
 import dev.muster.keeper.memory.ChildJvm;
+import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +57,7 @@ final class DiagnosticsTest {
         try (ChildJvm child = ChildJvm.start(jdk, temporary, ChildJvm.WATCHED)) {
             child.get("/oom?caught=true").join();
             Path newLog = Files.writeString(temporary.resolve("new.log"), "ready 7777\n");
-            AttachedJvm jvm = new AttachedJvm(child.process());
+            AttachedJvm jvm = new AttachedJvm(new Processes(), child.process());
             DiagnosedProcess target = new DiagnosedProcess(
                     child.process().pid(),
                     jvm::run,
@@ -106,7 +107,7 @@ final class DiagnosticsTest {
     @Test
     void stoppedJvmIsNotWaitedForAndTheKernelStillTellsItsState() throws IOException {
         try (ChildJvm child = ChildJvm.start(ChildJvm.jdks().get(0), temporary, ChildJvm.WATCHED)) {
-            AttachedJvm jvm = new AttachedJvm(child.process());
+            AttachedJvm jvm = new AttachedJvm(new Processes(), child.process());
             jvm.run("VM.version", Duration.ofSeconds(20));
             child.signal("STOP");
             JvmConsole hasty = (command, bound, out) -> jvm.run(command, Duration.ofMillis(200), out);
@@ -119,7 +120,7 @@ final class DiagnosticsTest {
             assertThat(parts)
                     .filteredOn(part -> OF_THE_JVM.contains(part.file()))
                     .hasSize(5)
-                    .allSatisfy(part -> assertThat(part.reason()).contains("gave no answer in time"));
+                    .allSatisfy(part -> assertThat(part.reason()).contains("did not answer in time"));
             assertThat(read("process.txt")).contains("State:\tT (stopped)").contains("(HTTP-Dispatcher) T");
             child.signal("CONT");
         }

@@ -100,7 +100,7 @@ final class RoutesTest {
                 .containsExactly(
                         "check",
                         "check",
-                        "the new routes to orders are kept back, those of before stay: the check ended with 1:"
+                        "the new routes to orders were not activated, and the previous ones stay: the check ended with 1:"
                                 + " host not found");
         assertThat(Files.readString(folder.resolve("good/orders.refused"))).contains("1002");
     }
@@ -128,8 +128,8 @@ final class RoutesTest {
         assertThat(calls)
                 .endsWith(
                         "reload",
-                        "the routes to orders leave out laptop at laptop:80, all others are in place: host not found");
-        assertThat(routes.states().get(0).problem()).contains("leave out laptop at laptop:80");
+                        "the routes to orders do not contain laptop at laptop:80, but all others: host not found");
+        assertThat(routes.states().get(0).problem()).contains("do not contain laptop at laptop:80");
 
         calls.clear();
         view.setInstances(instance("b", 1002), instanceWithHost("laptop", "laptop"));
@@ -185,7 +185,7 @@ final class RoutesTest {
 
         assertThat(file).doesNotExist();
         assertThat(other).content().contains("1002");
-        assertThat(calls).contains("reload").last().asString().contains("the new routes to orders are kept back");
+        assertThat(calls).contains("reload").last().asString().contains("the new routes to orders were not activated");
     }
 
     @Test

@@ -195,7 +195,7 @@ final class ManifestsTest {
         Manifests manifests = Manifests.read(folder, "web-1");
 
         assertThat(manifests.units()).extracting(Manifest::unit).containsExactly("d");
-        assertThat(manifests.problems().get("a")).contains("a circle: a -> b -> a");
+        assertThat(manifests.problems().get("a")).contains("a cycle: a -> b -> a");
         assertThat(manifests.problems().get("c")).contains("after: nobody (expected: a unit of the same folder)");
     }
 

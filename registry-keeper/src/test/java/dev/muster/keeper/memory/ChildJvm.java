@@ -3,6 +3,8 @@ package dev.muster.keeper.memory;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -126,8 +128,8 @@ public final class ChildJvm implements AutoCloseable {
                 .orElse("");
     }
 
-    public JvmProcess process() {
-        return JvmProcess.of(process.pid()).orElseThrow();
+    public ProcessId process() {
+        return new Processes().find(process.pid()).orElseThrow();
     }
 
     public Path log() {

@@ -15,6 +15,7 @@ import dev.muster.keeper.memory.Replacement.Action;
 import dev.muster.keeper.memory.Replacement.Event;
 import dev.muster.keeper.memory.Replacement.EventType;
 import dev.muster.keeper.memory.Replacement.Step;
+import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,12 +71,17 @@ final class JvmReplacementTest {
         LaunchCommand launch = ChildJvm.launch(jdk, ChildJvm.WATCHED);
         ChildJvm old = start(launch);
         try (MemoryWatch watch = MemoryWatch.start(
-                old.process(), Optional.of(old.log()), ErrorCounts.NONE, errors::add, InstantSource.system())) {
+                new Processes(),
+                old.process(),
+                Optional.of(old.log()),
+                ErrorCounts.NONE,
+                errors::add,
+                InstantSource.system())) {
             var unused = old.get(request);
             MemoryError error = errors.poll(20, TimeUnit.SECONDS);
             assertThat(error).isNotNull();
-            String flags = new AttachedJvm(old.process()).run("VM.flags -all", Duration.ofSeconds(20));
-            MemoryGrowth growth = new MemorySizing(MemoryPolicy.DEFAULT)
+            String flags = new AttachedJvm(new Processes(), old.process()).run("VM.flags -all", Duration.ofSeconds(20));
+            MemoryGrowth growth = new MemorySizing(new MemoryPolicy(15, Map.of(), 4, MemoryPolicy.RESERVE_BYTES))
                     .next(error.kind(), launch, MemorySizing.parseFlags(flags), 0, PLENTY);
             assertThat(((Grown) growth).option()).isEqualTo(option);
             events.add(Event.errorSeen(growth));
@@ -100,7 +106,8 @@ final class JvmReplacementTest {
                         Action.DESTROY_OLD,
                         Action.JOURNAL_AFTER_DONE);
         assertThat(old.isAlive()).isFalse();
-        assertThat(new AttachedJvm(children.getLast().process()).run("VM.flags", Duration.ofSeconds(20)))
+        assertThat(new AttachedJvm(new Processes(), children.getLast().process())
+                        .run("VM.flags", Duration.ofSeconds(20)))
                 .contains(flag);
         assertThat(statuses).as("answers while the old one was destroyed").containsExactly("200", "200");
         ArchivedIncident incident = archive.open("4711").orElseThrow();
@@ -141,7 +148,7 @@ final class JvmReplacementTest {
 
     private void diagnose(MemoryError error, IncidentArchive archive) {
         ChildJvm old = children.getFirst();
-        AttachedJvm jvm = new AttachedJvm(old.process());
+        AttachedJvm jvm = new AttachedJvm(new Processes(), old.process());
         IncidentArchive.Draft draft = archive.create("double", "4711");
         DiagnosedProcess target = new DiagnosedProcess(
                 old.process().pid(),

@@ -30,7 +30,7 @@ final class MemorySizingTest {
     private static final Map<MemoryOption, Long> BY_DEFAULT =
             MemorySizing.parseFlags("-XX:ThreadStackSize=1024 -XX:CompressedClassSpaceSize=1073741824");
 
-    private final MemorySizing knobs = new MemorySizing(MemoryPolicy.DEFAULT);
+    private final MemorySizing knobs = new MemorySizing(new MemoryPolicy(15, Map.of(), 4, MemoryPolicy.RESERVE_BYTES));
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -172,7 +172,7 @@ final class MemorySizingTest {
     @Test
     void hostHasToHaveRoomForTheSecondInstance() {
         LaunchCommand launch = line("java -Xmx64m Main");
-        long reserve = MemoryPolicy.DEFAULT.reserveBytes();
+        long reserve = MemoryPolicy.RESERVE_BYTES;
         assertThat(refused(knobs.next(HEAP, launch, Map.of(), 0, 74 * MIB + reserve - 1)))
                 .isEqualTo(Reason.NO_HOST_MEMORY);
         assertThat(knobs.next(HEAP, launch, Map.of(), 0, 74 * MIB + reserve)).isInstanceOf(Grown.class);
@@ -180,23 +180,21 @@ final class MemorySizingTest {
         assertThat(refused(knobs.next(MemoryErrorKind.DIRECT, direct, Map.of(), 0, (64 + 115) * MIB + reserve - 1)))
                 .isEqualTo(Reason.NO_HOST_MEMORY);
         Refused words = (Refused) knobs.next(HEAP, launch, Map.of(), 0, -1);
-        assertThat(words.text()).contains("needs 74m").contains("can give 0");
+        assertThat(words.text()).contains("needs 74m").contains("can provide 0");
     }
 
     @Test
-    void errorsThatNoSizeCuresAndPoliciesThatAreOffAreRefused() {
+    void errorsThatNoSizeCuresAreRefused() {
         LaunchCommand launch = line("java -Xmx64m Main");
         assertThat(refused(knobs.next(MemoryErrorKind.THREADS, launch, Map.of(), 0, PLENTY)))
                 .isEqualTo(Reason.NO_KNOB);
         assertThat(refused(knobs.next(MemoryErrorKind.ARRAY_SIZE, launch, Map.of(), 0, PLENTY)))
                 .isEqualTo(Reason.NO_KNOB);
-        MemorySizing off = new MemorySizing(new MemoryPolicy(false, 15, Map.of(), 4, 0));
-        assertThat(refused(off.next(HEAP, launch, Map.of(), 0, PLENTY))).isEqualTo(Reason.DISABLED);
     }
 
     @Test
     void policyOutOfBoundsIsRefusedInWords() {
-        assertThatThrownBy(() -> new MemoryPolicy(true, 0, Map.of(), 4, 0))
+        assertThatThrownBy(() -> new MemoryPolicy(0, Map.of(), 4, 0))
                 .hasMessage("growth_percent: 0 (expected: 1 to 100)");
         assertThatThrownBy(() -> policy(Map.of(), -1)).hasMessage("max_restarts: -1 (expected: 0 to 100)");
     }
@@ -275,7 +273,7 @@ final class MemorySizingTest {
     }
 
     private static MemoryPolicy policy(Map<MemoryOption, Long> caps, int maxRestarts) {
-        return new MemoryPolicy(true, 15, caps, maxRestarts, 0);
+        return new MemoryPolicy(15, caps, maxRestarts, 0);
     }
 
     private static LaunchCommand line(String argv) {

@@ -10,6 +10,8 @@ import static dev.muster.keeper.memory.MemoryErrorKind.THREADS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -148,7 +150,7 @@ final class MemoryWatchTest {
             awaitState(watch, MemoryWatch.State.WATCHING);
             child.signal("STOP");
             awaitState(watch, MemoryWatch.State.SILENT);
-            assertThat(watch.reason()).contains("no answer in time");
+            assertThat(watch.reason()).contains("did not answer in time");
             child.signal("CONT");
             awaitState(watch, MemoryWatch.State.WATCHING);
             child.get("/soe?caught=true").join();
@@ -180,9 +182,14 @@ final class MemoryWatchTest {
                         .close();
                 Files.setPosixFilePermissions(left, PosixFilePermissions.fromString("rw-------"));
             }
-            JvmProcess process = JvmProcess.of(other.pid()).orElseThrow();
+            ProcessId process = new Processes().find(other.pid()).orElseThrow();
             try (MemoryWatch watch = MemoryWatch.start(
-                    process, Optional.empty(), ErrorCounts.NONE, errors::add, InstantSource.system())) {
+                    new Processes(),
+                    process,
+                    Optional.empty(),
+                    ErrorCounts.NONE,
+                    errors::add,
+                    InstantSource.system())) {
                 awaitState(watch, MemoryWatch.State.REFUSED);
                 assertThat(watch.reason()).contains("is not a HotSpot JVM");
             }
@@ -196,10 +203,12 @@ final class MemoryWatchTest {
     @Test
     void anotherProcessOfThePidIsNotAsked() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED)) {
-            JvmProcess older =
-                    new JvmProcess(child.process().pid(), child.process().startTicks() - 1);
-            try (MemoryWatch watch =
-                    MemoryWatch.start(older, Optional.empty(), ErrorCounts.NONE, errors::add, InstantSource.system())) {
+            ProcessId older = new ProcessId(
+                    child.process().boot(),
+                    child.process().pid(),
+                    child.process().startTicks() - 1);
+            try (MemoryWatch watch = MemoryWatch.start(
+                    new Processes(), older, Optional.empty(), ErrorCounts.NONE, errors::add, InstantSource.system())) {
                 awaitState(watch, MemoryWatch.State.GONE);
             }
         }
@@ -275,7 +284,7 @@ final class MemoryWatchTest {
     void costOfALookAtAHealthyJvm(Path jdk) throws IOException {
         int looks = 2000;
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED)) {
-            AttachedJvm jvm = new AttachedJvm(child.process());
+            AttachedJvm jvm = new AttachedJvm(new Processes(), child.process());
             for (String command : List.of("VM.events log=exc", "VM.info")) {
                 int times = command.equals("VM.info") ? looks / 10 : looks;
                 jvm.run(command, TIMEOUT);
@@ -296,7 +305,8 @@ final class MemoryWatchTest {
 
     private static long cpuNanos(ChildJvm child) throws IOException {
         long sum = 0;
-        try (Stream<Path> threads = Files.list(child.process().proc().resolve("task"))) {
+        try (Stream<Path> threads =
+                Files.list(Path.of("/proc", Long.toString(child.process().pid()), "task"))) {
             for (Path thread : threads.toList()) {
                 sum += Long.parseLong(
                         Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]);
@@ -320,7 +330,12 @@ final class MemoryWatchTest {
 
     private MemoryWatch watch(ChildJvm child, ErrorCounts reported) {
         return MemoryWatch.start(
-                child.process(), Optional.of(child.log()), reported, errors::add, InstantSource.system());
+                new Processes(),
+                child.process(),
+                Optional.of(child.log()),
+                reported,
+                errors::add,
+                InstantSource.system());
     }
 
     private MemoryError awaitOne(MemoryErrorKind kind) {

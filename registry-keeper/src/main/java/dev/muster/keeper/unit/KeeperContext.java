@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import dev.muster.client.ServiceView;
 import dev.muster.keeper.archive.IncidentArchive;
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * @param onIncident is called after each new incident in the journal
  * @param namespace the namespace of units whose manifest does not set one
  */
-record KeeperContext(
+public record KeeperContext(
         Path data,
         InstantSource clock,
         RandomGenerator random,
@@ -67,7 +67,7 @@ record KeeperContext(
     }
 
     /** The registry from the perspective of a unit. Without a registry, all operations succeed without an effect. */
-    interface RegistryAccess {
+    public interface RegistryAccess {
         /** A live view of a service; empty without a registry. */
         Optional<ServiceView> view(String namespace, String service);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,18 +11,18 @@ import java.util.Set;
  * Allocates ports from the keeper's range. Each port belongs to one unit, and no other process listens on it at the
  * time of the allocation. Not thread-safe.
  */
-final class PortAllocator {
+public final class PortAllocator {
     private final int first;
     private final int last;
     private final Set<Integer> reserved = new HashSet<>();
 
-    PortAllocator(int first, int last) {
+    public PortAllocator(int first, int last) {
         this.first = first;
         this.last = last;
     }
 
     /** Marks a port as used. */
-    void reserve(int port) {
+    public void reserve(int port) {
         reserved.add(port);
     }
 

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import com.google.gson.Gson;
 import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.disk.DamagedFileException;
-import dev.muster.keeper.unit.UnitRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -13,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The file with the persistent state of one unit. Replaced atomically. Not thread-safe. */
-final class UnitFile {
-    static final String ENDING = ".state";
+public final class UnitFile {
+    public static final String ENDING = ".state";
 
     private static final Gson JSON = new Gson();
 
@@ -65,7 +64,7 @@ final class UnitFile {
     }
 
     /** The allocated ports of a unit; empty if its file is unreadable, which {@link #open} reports. */
-    static Collection<Integer> portsOf(Path folder, String unit) {
+    public static Collection<Integer> portsOf(Path folder, String unit) {
         try {
             return open(folder, unit).content().ports().values();
         } catch (IOException e) {

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.muster.keeper.edge.Routes;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.process.ProcessId;
-import dev.muster.keeper.unit.Phase;
-import dev.muster.keeper.unit.UnitRecord;
-import dev.muster.keeper.unit.UnitStateMachine;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.process.ProcessId;
-import dev.muster.keeper.unit.Phase;
-import dev.muster.keeper.unit.UnitRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import dev.muster.keeper.archive.ArchiveException;
 import dev.muster.keeper.archive.IncidentArchive;
@@ -7,7 +7,6 @@ import dev.muster.keeper.diagnostics.DiagnosedProcess;
 import dev.muster.keeper.diagnostics.Diagnostics;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.memory.AttachedJvm;
-import dev.muster.keeper.memory.JvmProcess;
 import dev.muster.keeper.process.ProcessId;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -38,7 +37,7 @@ final class BundleWriter {
      */
     void write(MemoryIncident incident, Path log, Path newLog, Runnable then) {
         ProcessId process = incident.process();
-        AttachedJvm jvm = new AttachedJvm(new JvmProcess(process.pid(), process.startTicks()));
+        AttachedJvm jvm = new AttachedJvm(context.processes(), process);
         DiagnosedProcess target = new DiagnosedProcess(
                 process.pid(),
                 jvm::run,

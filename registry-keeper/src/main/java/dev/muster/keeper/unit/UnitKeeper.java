@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import com.google.gson.JsonObject;
 import dev.muster.client.InstanceStatus;
@@ -10,11 +10,6 @@ import dev.muster.keeper.memory.LaunchCommand;
 import dev.muster.keeper.memory.Replacement.EventType;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.ProcessId;
-import dev.muster.keeper.unit.Action;
-import dev.muster.keeper.unit.IncidentType;
-import dev.muster.keeper.unit.Phase;
-import dev.muster.keeper.unit.UnitRecord;
-import dev.muster.keeper.unit.UnitStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Supervises one unit: observes its processes, lets {@link UnitStateMachine} decide, and executes the resulting actions.
  * Each decision is on disk before its actions are executed. Confined to the keeper's event loop.
  */
-final class UnitKeeper implements AutoCloseable {
+public final class UnitKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UnitKeeper.class);
 
     private final Manifest manifest;
@@ -100,7 +95,7 @@ final class UnitKeeper implements AutoCloseable {
     }
 
     /** Resumes the supervision of a unit with the state that the previous keeper process stored. */
-    static UnitKeeper resume(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
+    public static UnitKeeper resume(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
         UnitKeeper keeper = new UnitKeeper(
                 manifest, context, registry, UnitFile.open(context.data().resolve("units"), manifest.unit()));
@@ -108,21 +103,21 @@ final class UnitKeeper implements AutoCloseable {
         return keeper;
     }
 
-    String unit() {
+    public String unit() {
         return manifest.unit();
     }
 
-    List<String> after() {
+    public List<String> after() {
         return manifest.after();
     }
 
     /** Whether units that depend on this one may start: it is ready, stopped or given up. */
-    boolean isReadyOrEnded() {
+    public boolean isReadyOrEnded() {
         return stateMachine.phase() == Phase.READY || stateMachine.toRecord().gaveUp() || isStoppedOrGivenUp();
     }
 
     /** The status for the control socket. */
-    JsonObject status() {
+    public JsonObject status() {
         JsonObject status = UnitStatus.of(
                 manifest, stateMachine, ports, instances.problem(slot).orElse(""), routes.states(), now());
         status.addProperty("end", exitNote);
@@ -130,22 +125,22 @@ final class UnitKeeper implements AutoCloseable {
     }
 
     /** The maximum time from a stop command to the end of the process. */
-    Duration maxStopTime() {
+    public Duration maxStopTime() {
         return manifest.drain().plus(manifest.grace());
     }
 
     /** The maximum time from a restart command until the next process is ready. */
-    Duration maxRestartTime() {
+    public Duration maxRestartTime() {
         return maxStopTime().plus(manifest.start());
     }
 
     /** The number of the start whose process runs when all commands are carried out. */
-    long wantedStart() {
+    public long wantedStart() {
         return stateMachine.wantedStart();
     }
 
     /** The log file of the unit's own process. */
-    Path log() {
+    public Path log() {
         return programs.log(slot);
     }
 
@@ -168,7 +163,7 @@ final class UnitKeeper implements AutoCloseable {
      *
      * @param mayStart whether all units that this one depends on are ready
      */
-    void tick(boolean mayStart) {
+    public void tick(boolean mayStart) {
         findProcessByPidFile();
         pollAdoptedProcess();
         if (secondProcess.isAdoptedAndEnded()) {
@@ -269,13 +264,13 @@ final class UnitKeeper implements AutoCloseable {
     // ---- commands -------------------------------------------------------------------------------------------------
 
     /** Applies an event to the state machine and executes the resulting actions. */
-    void update(Consumer<UnitStateMachine> event) {
+    public void update(Consumer<UnitStateMachine> event) {
         event.accept(stateMachine);
         executeActions();
     }
 
     /** Runs the check command and then the reload command. The future returns a message about the outcome. */
-    CompletableFuture<String> reload() {
+    public CompletableFuture<String> reload() {
         return programs.reload(ports, slot);
     }
 
@@ -407,7 +402,7 @@ final class UnitKeeper implements AutoCloseable {
 
         @Override
         public int reload() {
-            return programs.run(manifest.reload(), ports, slot);
+            return manifest.reload().isEmpty() ? 0 : programs.run(manifest.reload(), ports, slot);
         }
 
         @Override
@@ -507,7 +502,7 @@ final class UnitKeeper implements AutoCloseable {
     // ---- results of registrations ---------------------------------------------------------------------------------
 
     /** Stores the claim after the registry accepted the registration of a start. */
-    void registered(long start, String newClaim) {
+    public void registered(long start, String newClaim) {
         if (start == stateMachine.toRecord().starts()) {
             claim = newClaim;
             save();
@@ -517,7 +512,7 @@ final class UnitKeeper implements AutoCloseable {
     }
 
     /** Records that the unit is not registered, for a reason that does not resolve itself. */
-    void notRegistered(long start, String reason) {
+    public void notRegistered(long start, String reason) {
         recordIncident(IncidentType.NOT_LISTED, unit() + "." + start, reason);
     }
 

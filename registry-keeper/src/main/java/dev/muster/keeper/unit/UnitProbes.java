@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifest.Probe;
 import dev.muster.keeper.manifest.Manifest.Target;
 import dev.muster.keeper.process.ProcessId;
-import dev.muster.keeper.unit.Phase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -103,7 +102,7 @@ final class UnitProbes {
 
     private String describeHang(ProcessId process) {
         return context.processes().isStopped(process)
-                ? "process " + process.pid() + " is frozen"
+                ? "process " + process.pid() + " is suspended"
                 : "process " + process.pid() + " does not answer";
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import dev.muster.config.FileProblem;
 import dev.muster.keeper.edge.Routes;
@@ -100,8 +100,14 @@ final class UnitPrograms {
         }
     }
 
-    /** Runs the check command. Its output is part of the result and is also appended to the unit's log. */
+    /**
+     * Runs the check command. Its output is part of the result and is also appended to the unit's log. Without a command, everything
+     * passes.
+     */
     Routes.Check check(Map<String, Integer> ports, int slot) {
+        if (manifest.check().isEmpty()) {
+            return new Routes.Check(0, "");
+        }
         Path outputFile = log(slot).resolveSibling(manifest.unit() + ".check");
         try {
             Files.deleteIfExists(outputFile);
@@ -131,8 +137,7 @@ final class UnitPrograms {
         Map<String, Integer> currentPorts = Map.copyOf(ports);
         return CompletableFuture.supplyAsync(
                 () -> {
-                    Routes.Check check =
-                            manifest.check().isEmpty() ? new Routes.Check(0, "") : check(currentPorts, slot);
+                    Routes.Check check = check(currentPorts, slot);
                     if (check.exitCode() != 0) {
                         throw new IllegalArgumentException("the check of " + unit
                                 + " failed, so it was not reloaded; see its log: " + check.output());

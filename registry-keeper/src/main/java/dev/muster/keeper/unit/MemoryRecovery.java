@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
-import dev.muster.keeper.JvmMemoryMonitor.DetectedError;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.memory.MemoryGrowth;
 import dev.muster.keeper.memory.MemoryGrowth.Grown;
@@ -16,7 +15,7 @@ import dev.muster.keeper.memory.Replacement.Phase;
 import dev.muster.keeper.memory.Replacement.Step;
 import dev.muster.keeper.memory.ReplacementTimes;
 import dev.muster.keeper.process.ProcessId;
-import dev.muster.keeper.unit.IncidentType;
+import dev.muster.keeper.unit.JvmMemoryMonitor.DetectedError;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -59,7 +58,7 @@ final class MemoryRecovery implements AutoCloseable {
         this.context = context;
         this.unit = unit;
         this.sizes.putAll(previous.sizes());
-        this.monitor = new JvmMemoryMonitor(manifest, context, previous.told(), error -> pendingError = error);
+        this.monitor = new JvmMemoryMonitor(manifest, context, previous.reported(), error -> pendingError = error);
         this.bundles = new BundleWriter(manifest, context);
         this.lastReplacement = context.clock().instant();
         this.state = idle(previous.restarts());
@@ -70,11 +69,7 @@ final class MemoryRecovery implements AutoCloseable {
             }
         });
         this.sizing = new MemorySizing(new MemoryPolicy(
-                true,
-                manifest.memory().growthPercent(),
-                caps,
-                manifest.memory().restarts(),
-                MemoryPolicy.DEFAULT.reserveBytes()));
+                manifest.memory().growthPercent(), caps, manifest.memory().restarts(), MemoryPolicy.RESERVE_BYTES));
         ReplacementTimes defaults = ReplacementTimes.DEFAULT;
         this.times = new ReplacementTimes(
                 manifest.start(),
@@ -154,7 +149,7 @@ final class MemoryRecovery implements AutoCloseable {
         if (current != null) {
             sizes.put(current.growth().option(), current.growth().toBytes());
         }
-        abort("the process ended by itself; the next one gets the new size");
+        abort("the process ended before it was stopped; the next one gets the new size");
         return false;
     }
 
@@ -243,7 +238,7 @@ final class MemoryRecovery implements AutoCloseable {
 
     private void execute(Action action, String reason) {
         switch (action) {
-            case JOURNAL_BEFORE -> recordBefore("a larger one is started beside it");
+            case JOURNAL_BEFORE -> recordBefore("a larger instance is started beside it");
             case START_NEW -> {
                 if (!unit.startSecondProcess(currentIncident().growth().launch())) {
                     events.add(Event.of(EventType.NEW_EXITED, state.starts()));

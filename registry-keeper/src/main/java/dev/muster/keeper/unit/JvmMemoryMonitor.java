@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.memory.AttachedJvm;
 import dev.muster.keeper.memory.ErrorCounts;
-import dev.muster.keeper.memory.JvmProcess;
 import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.MemorySizing;
@@ -79,12 +78,12 @@ final class JvmMemoryMonitor implements AutoCloseable {
         watched = process;
         watch = null;
         if (manifest.pidFile().isEmpty() && context.processes().isJvm(process)) {
-            JvmProcess jvm = new JvmProcess(process.pid(), process.startTicks());
             watch = MemoryWatch.start(
-                    jvm,
+                    context.processes(),
+                    process,
                     Optional.of(log),
                     reported.getOrDefault(process, firstAdopted ? initiallyReported : ErrorCounts.NONE),
-                    error -> errorDetected(process, jvm, error),
+                    error -> errorDetected(process, error),
                     context.clock());
         }
     }
@@ -98,11 +97,12 @@ final class JvmMemoryMonitor implements AutoCloseable {
     }
 
     /** Called on the thread of the watch. */
-    private void errorDetected(ProcessId process, JvmProcess jvm, MemoryError error) {
+    private void errorDetected(ProcessId process, MemoryError error) {
         LOG.warn("{}: {} in process {}", manifest.unit(), error, process.pid());
         Map<MemoryOption, Long> effectiveSizes = Map.of();
         try {
-            effectiveSizes = MemorySizing.parseFlags(new AttachedJvm(jvm).run("VM.flags -all", COMMAND_TIMEOUT));
+            effectiveSizes = MemorySizing.parseFlags(
+                    new AttachedJvm(context.processes(), process).run("VM.flags -all", COMMAND_TIMEOUT));
         } catch (IOException e) {
             LOG.info("cannot read the memory sizes of process {}: {}", process.pid(), e.toString());
         }

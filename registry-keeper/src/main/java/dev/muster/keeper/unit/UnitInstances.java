@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
@@ -11,7 +11,6 @@ import dev.muster.keeper.manifest.Manifest.Address;
 import dev.muster.keeper.manifest.Manifest.Listing;
 import dev.muster.keeper.memory.Replacement.EventType;
 import dev.muster.keeper.registration.UnitRegistrations;
-import dev.muster.keeper.unit.IncidentType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,11 +20,11 @@ import java.util.concurrent.CompletableFuture;
  * slots 0 and 1, because both processes are registered during a rolling replacement. Confined to the keeper's event
  * loop.
  */
-final class UnitInstances {
+public final class UnitInstances {
     private static final String SECOND_SLOT_SUFFIX = "+2";
     private static final String SECOND_ID_SUFFIX = ".2";
     private static final String REMEDY =
-            "each host needs an id of its own; write one in the manifest, for instance id: %s-${host}";
+            "the id must be different on each host; set it in the manifest, for instance id: %s-${host}";
 
     private final Manifest manifest;
     private final KeeperContext.RegistryAccess registry;
@@ -91,7 +90,7 @@ final class UnitInstances {
     }
 
     /** The unit that a slot name belongs to. */
-    static String unitOf(String name) {
+    public static String unitOf(String name) {
         return name.endsWith(SECOND_SLOT_SUFFIX)
                 ? name.substring(0, name.length() - SECOND_SLOT_SUFFIX.length())
                 : name;

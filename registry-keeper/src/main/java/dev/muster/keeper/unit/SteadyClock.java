@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper;
+package dev.muster.keeper.unit;
 
 import java.time.Instant;
 import java.time.InstantSource;
@@ -8,7 +8,7 @@ import java.time.InstantSource;
  * A clock that starts with the present time of day and then follows the monotonic clock. Changes of the system time
  * therefore do not affect timeouts and restart budgets. Thread-safe.
  */
-final class SteadyClock implements InstantSource {
+public final class SteadyClock implements InstantSource {
     private final Instant start = Instant.now();
     private final long startNanos = System.nanoTime();
 
