@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code muster access}: manages principals, their roles and their credentials. */
-@Command(name = "access", header = "Shows and changes who may use the registry.")
+@Command(name = "access", header = "Shows and changes access to the registry.")
 final class AccessCommand {
     private static final String PRINCIPAL = "The name of the principal: a user or a program.";
     private final Context context;
@@ -38,7 +38,7 @@ final class AccessCommand {
                     if (list.open()) {
                         context.output()
                                 .talk(
-                                        "everybody may do everything: 'muster access restrict' limits access to principals"
+                                        "every caller may do everything: 'muster access restrict' limits access to principals"
                                                 + " with a role");
                     }
                     return ExitCode.OK;
@@ -77,7 +77,10 @@ final class AccessCommand {
     @Command(name = "grant", header = "Creates a principal, or replaces the roles of one.")
     int grant(
             @Parameters(paramLabel = "PRINCIPAL", description = PRINCIPAL) String principal,
-            @Parameters(paramLabel = "ROLE", arity = "0..*", description = "All roles that it has from now on.")
+            @Parameters(
+                            paramLabel = "ROLE",
+                            arity = "0..*",
+                            description = "The new roles. They replace the existing ones.")
                     @Nullable
                     List<String> roles) {
         List<String> granted = roles == null ? List.of() : roles;
@@ -167,13 +170,14 @@ final class AccessCommand {
     @Command(
             name = "restrict",
             header = "Limits access to principals with a role.",
-            description = "Before, give yourself a token: 'muster access grant NAME operator' and 'muster access token "
-                    + "NAME'. Refused if nobody could change the cluster afterwards.")
+            description =
+                    "First create a token for yourself: 'muster access grant NAME operator' and 'muster access token "
+                            + "NAME'. Rejected if no principal could change the cluster afterwards.")
     int restrict(
             @Option(
                             names = "--dry-run",
                             description =
-                                    "Changes nothing. Lists the callers of the last day that would have been denied.")
+                                    "Changes nothing. Lists the callers that would have been denied during the last day.")
                     boolean dryRun) {
         return dryRun ? showExpectedDenials() : restrict();
     }
@@ -183,7 +187,9 @@ final class AccessCommand {
                     List<ExpectedDenial> denials = client.access().expectedDenials();
                     context.output().list(AccessView.DENIALS, denials, () -> AccessView.document(denials));
                     if (denials.isEmpty()) {
-                        context.output().talk("nobody would have been denied; nodes record this while there are roles");
+                        context.output()
+                                .talk(
+                                        "no caller would have been denied; nodes record denials as soon as a role exists");
                     }
                     return ExitCode.OK;
                 })
@@ -197,9 +203,10 @@ final class AccessCommand {
                 "restricted");
     }
 
-    @Command(name = "open", header = "Allows everybody to do everything.")
+    @Command(name = "open", header = "Allows every caller to do everything.")
     int open() {
-        return change(access -> access.deletePrincipal(AccessAdmin.ANONYMOUS), "everybody may do everything", "open");
+        return change(
+                access -> access.deletePrincipal(AccessAdmin.ANONYMOUS), "every caller may do everything", "open");
     }
 
     private int change(Consumer<AccessAdmin> request, String done, String value) {

@@ -5,6 +5,7 @@ import dev.muster.backup.BackupDraft;
 import dev.muster.backup.BackupFile;
 import dev.muster.backup.BackupFolder;
 import dev.muster.backup.BackupSummary;
+import dev.muster.backup.FollowedSite;
 import dev.muster.backup.Restore;
 import dev.muster.cli.output.BackupView;
 import dev.muster.cli.output.Output;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -53,24 +55,42 @@ final class BackupCommand {
                     Consistency consistency) {
         return context.withClient(client -> {
                     BackupSummary saved = save(context, client, file, consistency);
-                    show(
-                            context.outputBeside(file),
-                            "saved " + BackupView.sentence(file.toString(), saved),
-                            file,
-                            saved);
+                    showSaved(context.outputBeside(file), file, saved);
                     return ExitCode.OK;
                 })
                 .number();
     }
 
     @Command(
-            name = "schedule",
-            header = "Prepares a backup each night with cron.",
+            name = "run",
+            header = "Saves backups regularly, until Ctrl-C.",
             description = {
-                "Creates a principal 'backup' that may only take backups, with a token, and prints a file for /etc/cron.d. "
-                        + "The job keeps the backups of 30 days, and its last messages in last.log.",
-                "Needs the permission 'operate'. The crontab contains the endpoints and certificates of this command.",
-                "Example: muster backup schedule /backups --out /etc/muster/backup.token >/etc/cron.d/muster-backup"
+                "Restores each new backup on trial, reads all kept backups again, and deletes the oldest when there are more "
+                        + "than --keep. After a start, the first backup is saved when the newest one is older than --every.",
+                "After a failure it tries again within ten minutes, and deletes nothing until a round succeeds. 'muster "
+                        + "status' shows the problem, and so do the metrics of the nodes.",
+                "Run this as a unit of the keeper: see 'muster backup schedule'."
+            })
+    int run(
+            @Parameters(
+                            paramLabel = "FOLDER",
+                            description =
+                                    "An existing folder, on another disk than the nodes. Other files in it are left alone.")
+                    Path folder,
+            @Mixin BackupPlan plan) {
+        plan.validate();
+        return context.withClient(client -> RegularBackups.run(context, client, folder, plan, plan.roundTime()))
+                .number();
+    }
+
+    @Command(
+            name = "schedule",
+            header = "Prints a manifest for regular backups by the keeper.",
+            description = {
+                "Creates a principal 'backup' that may only take backups, with a token, and prints the manifest of a unit that "
+                        + "runs 'muster backup run' with these options.",
+                "Needs the permission 'operate'. The manifest contains the endpoints and certificates of this command.",
+                "Example: muster backup schedule /backups --out /etc/muster/backup.token >/etc/muster/keeper/backup.yaml"
             })
     int schedule(
             @Parameters(
@@ -82,21 +102,21 @@ final class BackupCommand {
                             required = true,
                             paramLabel = "FILE",
                             description = "The new file for the token, which only you can read.")
-                    Path token) {
+                    Path token,
+            @Mixin BackupPlan plan) {
+        plan.validate();
         if (!Files.isDirectory(folder)) {
             throw new CliException(
-                    ExitCode.INVALID,
-                    folder + ": there is no such folder (expected: one that exists, for the backups)");
+                    ExitCode.INVALID, folder + ": not found (expected: an existing folder for the backups)");
         }
+        String manifest = BackupManifest.text(
+                context.settings(), folder, plan, token, Path.of(System.getProperty("muster.home", "/opt/muster")));
         return context.withClient(client -> {
-                    BackupSchedule.createCredentials(client.access(), Instant.now(), token);
-                    String crontab = BackupSchedule.crontab(
-                            context.settings(),
-                            folder,
-                            token,
-                            System.getProperty("user.name"),
-                            Path.of(System.getProperty("muster.home", "/opt/muster")));
-                    context.console().data(crontab);
+                    BackupCredentials.create(client.access(), Instant.now(), token);
+                    context.console().data(manifest);
+                    context.output()
+                            .talk("next: let the user of the keeper read " + token + " and write to " + folder
+                                    + ", then restart the keeper");
                     return ExitCode.OK;
                 })
                 .number();
@@ -116,13 +136,16 @@ final class BackupCommand {
     int follow(
             @Parameters(
                             paramLabel = "FOLDER",
-                            description = "A folder for this backup only, on another host than the nodes.")
+                            description = "A folder that contains only this backup, on another host than the nodes.")
                     Path target) {
         return context.withClient(client -> {
-                    try (BackupFolder folder = BackupFolder.open(target);
+                    try (FollowedSite site = FollowedSite.open(target);
+                            BackupFolder folder = BackupFolder.open(target);
                             BackupRegistration entry =
                                     BackupRegistration.announce(context, client, target, folder.revision())) {
-                        client.backups().follow(folder.resumeToken(), new BackupFolderWriter(context, folder, entry));
+                        ContactRecorder contacts = new ContactRecorder(context, client.cluster(), site);
+                        client.backups()
+                                .follow(folder.resumeToken(), new BackupFolderWriter(context, folder, entry, contacts));
                         return ExitCode.OK;
                     } catch (IOException e) {
                         throw new UncheckedIOException(FileProblem.text(e), e);
@@ -192,6 +215,11 @@ final class BackupCommand {
                 return draft.commit();
             }
         });
+    }
+
+    /** Prints that a backup was saved. */
+    static void showSaved(Output output, Path file, BackupSummary saved) {
+        show(output, "saved " + BackupView.sentence(file.toString(), saved), file, saved);
     }
 
     private static BackupSummary read(Path file) {

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Receives a followed backup and writes it to a folder. Prints the progress about once per second and reports it to the
- * {@link BackupRegistration}. Not thread-safe.
+ * {@link BackupRegistration} and the {@link ContactRecorder}. Not thread-safe.
  */
 final class BackupFolderWriter implements Backups.Follower {
     private static final Duration PRINT_INTERVAL = Duration.ofSeconds(1);
@@ -44,14 +44,17 @@ final class BackupFolderWriter implements Backups.Follower {
     private final Context context;
     private final BackupFolder folder;
     private final BackupRegistration registration;
+    private final ContactRecorder contacts;
     private final Output.Feed<Lag> feed;
     private Lag printed = new Lag(-1, 0);
     private Deadline nextPrint;
 
-    BackupFolderWriter(Context context, BackupFolder folder, BackupRegistration registration) {
+    BackupFolderWriter(
+            Context context, BackupFolder folder, BackupRegistration registration, ContactRecorder contacts) {
         this.context = context;
         this.folder = folder;
         this.registration = registration;
+        this.contacts = contacts;
         this.feed = context.output().feed(COLUMNS, Lag::json);
         this.nextPrint = context.deadline(Duration.ZERO);
     }
@@ -60,6 +63,7 @@ final class BackupFolderWriter implements Backups.Follower {
     public boolean frame(Position position, byte[] piece) {
         try {
             folder.append(piece);
+            contacts.record(position.revision());
         } catch (IOException e) {
             throw new UncheckedIOException(FileProblem.text(e), e);
         }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 /** {@code muster bench}: what this cluster does under load. */
 @Command(
         name = "bench",
-        header = "Measures how fast the cluster is, with load of its own.",
+        header = "Measures the speed of the cluster under load.",
         description = {
             "Registers and looks up instances of a service of its own, muster-bench, and removes them at the end. Each",
             "registration is an event in the log, too. So many operations are in flight all the time: each answer",

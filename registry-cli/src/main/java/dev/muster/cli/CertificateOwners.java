@@ -19,7 +19,7 @@ final class CertificateOwners {
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?");
     /** The last label has a letter, so that a mistyped IP address is not taken for a name. */
     private static final Pattern DNS_NAME =
-            Pattern.compile("([A-Za-z0-9-]{1,63}\\.)*(?=[0-9-]*[A-Za-z])[A-Za-z0-9-]{1,63}");
+            Pattern.compile("([A-Za-z0-9_-]{1,63}\\.)*(?=[0-9_-]*[A-Za-z])[A-Za-z0-9_-]{1,63}");
 
     private CertificateOwners() {}
 

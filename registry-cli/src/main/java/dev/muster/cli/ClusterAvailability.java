@@ -47,7 +47,7 @@ final class ClusterAvailability {
                         + settings.tls()
                                 .flatMap(files -> CertificateExpiry.problem(files, Instant.now()))
                                 .orElseGet(() -> NodeProblem.of(first))
-                        + "; check that a node runs there, or name others with --endpoints HOST:PORT,...",
+                        + "; check that a node runs there, or name other endpoints with --endpoints HOST:PORT,...",
                 first.failure().orElse(null));
     }
 }

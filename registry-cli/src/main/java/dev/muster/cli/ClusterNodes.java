@@ -6,6 +6,7 @@ import dev.muster.client.ClusterAdmin;
 import dev.muster.client.Member;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
+import dev.muster.config.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -24,24 +25,48 @@ record ClusterNodes(List<NodeRow> nodes, List<Member> members) {
     /** Queries the endpoints, and then all members that are not among them. */
     static ClusterNodes query(ClusterAdmin cluster) {
         List<NodeAnswer<NodeStatus>> answers = new ArrayList<>(cluster.status());
-        List<Member> members = answers.stream()
-                .flatMap(node -> node.answer().stream())
-                .filter(status -> !status.members().isEmpty())
-                .max(Comparator.comparingLong(NodeStatus::appliedIndex))
-                .map(NodeStatus::members)
-                .orElse(List.of());
-        List<String> others = members.stream()
-                .filter(member -> answers.stream().noneMatch(node -> isSameNode(node, member)))
-                .map(Member::address)
-                .toList();
+        List<Member> members = members(answers);
+        List<String> others =
+                notAmong(answers, members).stream().map(Member::address).toList();
         if (!others.isEmpty()) {
             answers.addAll(cluster.status(others));
         }
+        return of(answers, members);
+    }
+
+    /** Queries only the endpoints. */
+    static ClusterNodes queryEndpoints(ClusterAdmin cluster) {
+        List<NodeAnswer<NodeStatus>> answers = cluster.status();
+        return of(answers, members(answers));
+    }
+
+    private static ClusterNodes of(List<NodeAnswer<NodeStatus>> answers, List<Member> members) {
         return new ClusterNodes(
                 answers.stream()
                         .map(node -> new NodeRow(name(node, members), node))
                         .toList(),
                 members);
+    }
+
+    /** Returns the members that the newest answer names. */
+    private static List<Member> members(List<NodeAnswer<NodeStatus>> answers) {
+        return answers.stream()
+                .flatMap(node -> node.answer().stream())
+                .filter(status -> !status.members().isEmpty())
+                .max(Comparator.comparingLong(NodeStatus::appliedIndex))
+                .map(NodeStatus::members)
+                .orElse(List.of());
+    }
+
+    private static List<Member> notAmong(List<NodeAnswer<NodeStatus>> answers, List<Member> members) {
+        return members.stream()
+                .filter(member -> answers.stream().noneMatch(node -> isSameNode(node, member)))
+                .toList();
+    }
+
+    /** Returns the members that were not queried. */
+    List<Member> unqueried() {
+        return notAmong(answers(), members);
     }
 
     /** Returns the answers of all nodes. */
@@ -94,9 +119,9 @@ record ClusterNodes(List<NodeRow> nodes, List<Member> members) {
     }
 
     private static String resolved(String endpoint) {
-        int colon = endpoint.lastIndexOf(':');
+        HostPort address = HostPort.parse(endpoint);
         try {
-            return InetAddress.getByName(endpoint.substring(0, colon)).getHostAddress() + endpoint.substring(colon);
+            return new HostPort(InetAddress.getByName(address.host()).getHostAddress(), address.port()).toString();
         } catch (UnknownHostException e) {
             return endpoint;
         }

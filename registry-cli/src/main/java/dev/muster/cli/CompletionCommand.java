@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /** {@code muster completion}: prints the script for shell completion. */
 @Command(
         name = "completion",
-        header = "Prints a script that makes the shell complete muster's commands.",
+        header = "Prints a script with which the shell completes the commands of muster.",
         description = "Use it with: source <(muster completion bash)")
 final class CompletionCommand implements Callable<Integer> {
     private final Context context;

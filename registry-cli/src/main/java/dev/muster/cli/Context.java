@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -82,24 +83,46 @@ final class Context {
         return withClient(SESSION_TTL, work);
     }
 
+    /**
+     * Returns the settings with the nodes that this configuration file of a node names, unless the user has named others with
+     * {@code --endpoints}.
+     */
+    Settings settingsFor(Path nodeConfiguration) {
+        Map<String, String> changed = new HashMap<>(environment);
+        changed.keySet().removeAll(Endpoints.VARIABLES);
+        changed.put("MUSTER_CONFIG", nodeConfiguration.toString());
+        return options.resolve(changed);
+    }
+
+    /** Returns the environment variables. */
+    Map<String, String> environment() {
+        return environment;
+    }
+
     /** Runs the work with a client that connects only to this endpoint, and closes the client. */
     <T> T withClientFor(String endpoint, Function<MusterClient, T> work) {
-        Settings settings = settings();
-        Settings onlyEndpoint = new Settings(
-                new Endpoints(List.of(endpoint), "a member of the cluster"),
-                false,
-                settings.namespace(),
-                settings.format(),
-                settings.timeout(),
-                settings.token(),
-                settings.tls());
-        try (MusterClient client = connector.connect(onlyEndpoint, SESSION_TTL)) {
+        return callWithoutDiscovery(
+                settings().with(new Endpoints(List.of(endpoint), "a member of the cluster"), false), work);
+    }
+
+    /** Runs the work with a client that connects only to the endpoints of these settings, and closes the client. */
+    <T> T callWithoutDiscovery(Settings settings, Function<MusterClient, T> work) {
+        try (MusterClient client = connector.connect(settings.with(settings.endpoints(), false), SESSION_TTL)) {
             return work.apply(client);
         }
     }
 
     /** Runs the work with a client whose session has this TTL, and closes the client. */
     ExitCode withClient(Duration sessionTtl, Function<MusterClient, ExitCode> work) {
+        return callWithClient(sessionTtl, work);
+    }
+
+    /** Runs the work with a client, closes the client and returns the result. */
+    <T> T callWithClient(Function<MusterClient, T> work) {
+        return callWithClient(SESSION_TTL, work);
+    }
+
+    private <T> T callWithClient(Duration sessionTtl, Function<MusterClient, T> work) {
         Settings settings = settings();
         try (MusterClient client = connector.connect(settings, sessionTtl)) {
             try {

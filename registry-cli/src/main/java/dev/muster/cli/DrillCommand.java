@@ -54,7 +54,7 @@ final class DrillCommand {
         if (length.compareTo(MIN_PAUSE) < 0 || length.compareTo(MAX_PAUSE) > 0) {
             throw new CliException(ExitCode.INVALID, "--for: " + Durations.human(length) + " (expected: 100ms to 30s)");
         }
-        return fault("leader-pause", "is frozen for " + Durations.human(length), yes, node -> {
+        return fault("leader-pause", "is paused for " + Durations.human(length), yes, node -> {
             node.pause(length);
             return context.deadline(length)::isExpired;
         });
@@ -94,7 +94,7 @@ final class DrillCommand {
             String sentence =
                     node.member().node() + " (process " + node.process().pid() + ") " + effect;
             if (!yes) {
-                throw new CliException(ExitCode.REFUSED, sentence + " by this: say so with --yes");
+                throw new CliException(ExitCode.REFUSED, sentence + " by this drill: confirm it with --yes");
             }
             context.output().talk(sentence);
         };

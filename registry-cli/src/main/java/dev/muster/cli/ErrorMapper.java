@@ -64,9 +64,9 @@ final class ErrorMapper {
         return error.detail() + " [" + error.reason() + "]"
                 + switch (error.fate()) {
                     case NOT_APPLIED -> "";
-                    case APPLIED -> "; it was done";
+                    case APPLIED -> "; it was executed";
                     case UNKNOWN ->
-                        "; it may have been done: look with 'muster services get' or 'muster status' before trying"
+                        "; it may have been executed: check with 'muster services get' or 'muster status' before trying"
                                 + " again";
                 };
     }

@@ -46,7 +46,8 @@ final class EventTailPrinter {
                     finished.completeExceptionally(failure);
                 }
             });
-            var unusedStart = stream.ready().thenRun(() -> context.output().talk("following events; Ctrl-C ends it"));
+            var unusedStart =
+                    stream.ready().thenRun(() -> context.output().talk("waiting for events; press Ctrl-C to stop"));
             while (!context.stop().await(finished, deadline.remaining(CHECK_INTERVAL)) && !deadline.isExpired()) {
                 // Wakes up at intervals to check the deadline.
             }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code muster events}: lists past events and prints new ones. */
-@Command(name = "events", header = "Tells what happened in the registry.")
+@Command(name = "events", header = "Shows the event log of the registry.")
 final class EventsCommand {
     private static final Duration UNLIMITED = Duration.ofDays(36_500);
 
@@ -55,7 +55,7 @@ final class EventsCommand {
                     Output output = context.output();
                     output.list(EventView.COLUMNS, events, () -> EventView.document(events));
                     if (events.isEmpty()) {
-                        output.talk("there are no such events");
+                        output.talk("no events found");
                     }
                     return ExitCode.OK;
                 })

@@ -10,7 +10,9 @@ enum ExitCode {
     REFUSED(4, "the registry refused the request, or the named object does not exist"),
     NOT_HEALTHY(5, "a node does not answer or does not serve, no leader is known, or nodes differ"),
     IO(6, "the output could not be written"),
-    BACKUP(7, "a backup is missing, damaged, or of a newer release");
+    BACKUP(7, "a backup is missing, damaged, or of a newer release"),
+    LOCKED(8, "another process holds the lock"),
+    LOCK_LOST(9, "the lock was lost while the command ran; the command was ended");
 
     private final int number;
     private final String meaning;

@@ -3,13 +3,11 @@ package dev.muster.cli;
 
 import dev.muster.cli.Converters.Target;
 import dev.muster.cli.output.ExplanationView;
-import dev.muster.cli.output.ExplanationView.Line;
 import dev.muster.cli.output.Output;
-import dev.muster.client.EventQuery;
+import dev.muster.client.Explanations;
 import dev.muster.client.LookupQuery;
-import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;
-import java.util.List;
+import dev.muster.client.MusterException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -17,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /** {@code muster explain}: explains why a lookup returns an instance or omits it. */
 @Command(
         name = "explain",
-        header = "Tells why instances are in the lookup or not.",
+        header = "Explains why a lookup returns an instance or omits it.",
         description = "Shows which event decided this for each current or former instance of the service. "
                 + "Former instances are known as long as the nodes retain their events.")
 final class ExplainCommand implements Callable<Integer> {
@@ -37,20 +35,29 @@ final class ExplainCommand implements Callable<Integer> {
 
     private ExitCode show(MusterClient client) {
         String namespace = context.settings().namespaceOrDefault();
-        LookupResult lookup =
-                client.lookup(LookupQuery.of(target.service()).id(target.id()).withNotServing());
-        EventQuery query =
-                EventQuery.all().namespace(namespace).service(target.service()).id(target.id());
-        List<Line> lines = new InstanceExplainer(client.events(), query, lookup).lines();
+        LookupQuery query =
+                LookupQuery.of(target.service()).namespace(namespace).id(target.id());
+        Explanations explanations = explain(client, query);
         Output output = context.output();
         output.list(
                 ExplanationView.COLUMNS,
-                lines,
-                () -> ExplanationView.document(namespace, target.service(), lookup.position(), lines));
-        if (lines.isEmpty()) {
-            output.talk("no instance of " + namespace + "/" + target.service()
-                    + " was ever registered, as far back as events are kept");
+                explanations.instances(),
+                () -> ExplanationView.document(namespace, target.service(), explanations));
+        if (explanations.instances().isEmpty()) {
+            output.talk("no instance of " + namespace + "/" + target.service() + " occurs in the retained events");
         }
         return ExitCode.OK;
+    }
+
+    private Explanations explain(MusterClient client, LookupQuery query) {
+        try {
+            return client.explain(query);
+        } catch (MusterException e) {
+            if (e.reason() != MusterException.Reason.UNSUPPORTED) {
+                throw e;
+            }
+            context.output().talk("the node runs an older release, so the explanations have fewer details");
+            return ReducedExplanation.of(client, query);
+        }
     }
 }

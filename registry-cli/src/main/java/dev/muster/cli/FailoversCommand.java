@@ -61,7 +61,7 @@ final class FailoversCommand implements Callable<Integer> {
         Output output = context.output();
         output.list(FailoverView.COLUMNS, lines, () -> FailoverView.document(lines));
         if (lines.isEmpty()) {
-            output.talk("no change of the leader is kept");
+            output.talk("the retained events contain no change of the leader");
         }
         return ExitCode.OK;
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /** {@code muster hash}: compares the state hashes of the nodes. */
 @Command(
         name = "hash",
-        header = "Shows whether the nodes hold the same state.",
+        header = "Shows whether all nodes have the same state.",
         description = "Nodes at the same revision must have the same hash; otherwise the command exits with 5. "
                 + "Nodes that do not answer are shown, but not compared.")
 final class HashCommand implements Callable<Integer> {

@@ -67,7 +67,7 @@ final class HeldRegistration {
 
     private void onStateChange(InstanceKey key, State state, CompletableFuture<State> end) {
         switch (state) {
-            case REGISTERING -> output.talk("lost the registration of " + key + ", registering it again");
+            case REGISTERING -> output.talk(key + " is not registered any more; registering it again");
             case REGISTERED -> {
                 if (registeringAgain) {
                     output.talk("registered " + key + " again");
@@ -83,7 +83,7 @@ final class HeldRegistration {
         return new CliException(
                 ExitCode.REFUSED,
                 state == State.FENCED
-                        ? key + " was registered by another process, which is the one that counts now: stop the program"
+                        ? key + " was registered by another process, which has replaced this one: stop the program"
                                 + " behind this one [FENCED]"
                         : key + " is no longer registered: " + why + " [" + state + "]");
     }

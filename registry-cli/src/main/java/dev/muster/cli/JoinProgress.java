@@ -2,6 +2,7 @@
 package dev.muster.cli;
 
 import dev.muster.client.JoinStep;
+import dev.muster.client.MusterException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -28,7 +29,7 @@ final class JoinProgress {
     void await(Supplier<JoinStep> request, Duration timeout) {
         Deadline deadline = context.deadline(timeout);
         JoinStep printed = JoinStep.MEMBER;
-        JoinStep current = request.get();
+        JoinStep current = ask(request, deadline);
         while (current != JoinStep.MEMBER) {
             if (current != printed) {
                 context.output().talk(describe(current));
@@ -37,10 +38,24 @@ final class JoinProgress {
             if (deadline.isExpired() || context.stop().await(new CompletableFuture<>(), POLL_INTERVAL)) {
                 throw new CliException(
                         ExitCode.NOT_HEALTHY,
-                        node + " is no member yet: " + describe(current)
-                                + "; nothing is lost, repeat the command to go on");
+                        node + " is not a member yet: " + describe(current) + "; repeat the command to continue");
             }
-            current = request.get();
+            current = ask(request, deadline);
+        }
+    }
+
+    /** Sends the request, which is idempotent, until its outcome is known. */
+    private JoinStep ask(Supplier<JoinStep> request, Deadline deadline) {
+        while (true) {
+            try {
+                return request.get();
+            } catch (MusterException e) {
+                if (e.reason() != MusterException.Reason.UNKNOWN_OUTCOME
+                        || deadline.isExpired()
+                        || context.stop().await(new CompletableFuture<>(), POLL_INTERVAL)) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -39,7 +40,7 @@ final class KeeperCommand {
     private static final String NO_WAIT_HELP = "Returns as soon as the keeper has accepted the command.";
     private static final String READY_HELP =
             "Returns when the process is ready. Fails if it ends before that, or is not "
-                    + "ready within the 'start' time of the unit; the keeper goes on trying.";
+                    + "ready within the 'start' time of the unit; the keeper continues to try.";
     private static final String DEFAULT_DATA = "/var/lib/muster-keeper";
     private static final int MAX_TAIL_BYTES = 1024 * 1024;
 
@@ -64,7 +65,7 @@ final class KeeperCommand {
         Output output = context.output();
         output.list(UnitView.COLUMNS, units, () -> answer);
         if (units.isEmpty()) {
-            output.talk("the keeper has no units: put manifests into its folder and restart it");
+            output.talk("the keeper has no units: copy manifests into its folder and restart it");
         }
         String registry = UnitView.registry(answer);
         if (!registry.isEmpty()) {
@@ -210,6 +211,11 @@ final class KeeperCommand {
         request.addProperty("do", verb);
         Optional.ofNullable(unit).ifPresent(name -> request.addProperty("unit", name));
         return request;
+    }
+
+    /** Returns the data folder of the keeper if no option names another one. */
+    static Path dataFolder(Map<String, String> environment) {
+        return Path.of(environment.getOrDefault("MUSTER_KEEPER_DATA", DEFAULT_DATA));
     }
 
     private KeeperSocket socket() {

@@ -50,11 +50,11 @@ final class KeeperSocket {
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.UNREACHABLE,
-                    "no keeper answers at " + socket + " (expected: one that runs, and --data as it was given there): "
-                            + e.getMessage(),
+                    "no keeper answers at " + socket
+                            + " (expected: a running keeper, and the --data of its 'keeper run'): " + e.getMessage(),
                     e);
         } catch (JsonParseException | IllegalStateException e) {
-            throw new CliException(ExitCode.ERROR, "the keeper at " + socket + " gave no answer; see its log", e);
+            throw new CliException(ExitCode.ERROR, "the keeper at " + socket + " did not answer; see its log", e);
         }
     }
 

@@ -81,7 +81,7 @@ final class KeysCommand {
                     Output output = context.output();
                     output.list(KeyspaceView.COLUMNS, keyspaces, () -> KeyspaceView.document(keyspaces));
                     if (keyspaces.isEmpty()) {
-                        output.talk("there are no keyspaces: make one with 'muster keys create NAME'");
+                        output.talk("there are no keyspaces: create one with 'muster keys create NAME'");
                     }
                     return ExitCode.OK;
                 })
@@ -136,16 +136,16 @@ final class KeysCommand {
                     if (!yes) {
                         context.output()
                                 .result(
-                                        "keyspace " + name + " would go on with " + from + gap,
+                                        "keyspace " + name + " would continue with " + from + gap,
                                         List.of(name, from.toString()),
                                         () -> KeyspaceView.json(closed));
-                        context.output().talk("nothing was changed: say it again with --yes");
+                        context.output().talk("nothing was changed: repeat the command with --yes");
                         return ExitCode.OK;
                     }
                     KeyspaceInfo open = client.keyspaces().resume(name, from);
                     context.output()
                             .result(
-                                    "keyspace " + name + " goes on with " + from + gap,
+                                    "keyspace " + name + " continues with " + from + gap,
                                     List.of(name, from.toString()),
                                     () -> KeyspaceView.json(open));
                     return ExitCode.OK;
@@ -156,8 +156,8 @@ final class KeysCommand {
     @Command(
             name = "ledger",
             header = "Shows the state of the issued numbers of a keyspace.",
-            description = "held: the owner is alive and may use them; issued: the owner is done with them; "
-                    + "returned: the owner gave them back unused; lost: the owner died and may have used some "
+            description = "held: the owner is alive and may use them; issued: the owner has used them; "
+                    + "returned: the owner gave them back unused; lost: the owner has failed and may have used some "
                     + "of them. No number is issued twice.")
     int ledger(
             @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
@@ -188,7 +188,9 @@ final class KeysCommand {
                         ExitCode.REFUSED,
                         "keyspace " + name + " does not exist; 'muster keys ls' shows those that do"));
         if (!found.closed()) {
-            throw new CliException(ExitCode.REFUSED, "keyspace " + name + " is not closed; nothing is to be resumed");
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "keyspace " + name + " is not closed (expected: a keyspace that a restore has closed)");
         }
         return found;
     }

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code muster leader}: transfers the leadership. */
-@Command(name = "leader", header = "Decides which node leads.")
+@Command(name = "leader", header = "Changes the leader.")
 final class LeaderCommand {
     private final Context context;
 

@@ -3,6 +3,7 @@ package dev.muster.cli;
 
 import dev.muster.client.Member;
 import dev.muster.config.FileProblem;
+import dev.muster.config.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -33,9 +34,9 @@ record LocalNode(Member member, ProcessHandle process) {
 
     /** Returns whether the member's address belongs to this host. */
     static boolean isLocal(Member member) {
-        String host = member.address().substring(0, member.address().lastIndexOf(':'));
         try {
-            InetAddress address = InetAddress.getByName(host);
+            InetAddress address =
+                    InetAddress.getByName(HostPort.parse(member.address()).host());
             return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
         } catch (UnknownHostException e) {
             return false;
@@ -46,8 +47,7 @@ record LocalNode(Member member, ProcessHandle process) {
 
     /** Returns the process of a local member, if it can be found. */
     static Optional<LocalNode> find(Member member) {
-        int port = Integer.parseInt(member.address().substring(member.address().lastIndexOf(':') + 1));
-        Set<String> sockets = listeningSockets(port);
+        Set<String> sockets = listeningSockets(HostPort.parse(member.address()).port());
         try (Stream<ProcessHandle> all = ProcessHandle.allProcesses()) {
             return all.filter(process -> hasAnySocket(process, sockets))
                     .findFirst()

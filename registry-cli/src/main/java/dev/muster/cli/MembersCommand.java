@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code muster members}: lists and changes the members of the cluster. */
-@Command(name = "members", header = "Shows and changes who belongs to the cluster.")
+@Command(name = "members", header = "Shows and changes the members of the cluster.")
 final class MembersCommand {
     private static final String WAIT = "The maximum time to wait for the node, up to 1h. Default: 10m";
     private static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
@@ -82,11 +82,11 @@ final class MembersCommand {
     @Command(
             name = "remove",
             header = "Removes a member, running or not, from the cluster.",
-            description = "The process of the removed node ends by itself. Refused if the running members would not "
+            description = "The process of the removed node stops. Rejected if the running members would not "
                     + "be a majority afterwards. To add the node again, empty its data folder and use 'add'. "
                     + "Can be repeated.")
     int remove(@Parameters(paramLabel = "NODE", description = "The member that leaves.") String node) {
-        return change(client -> removeWithRetry(client, node), node + " is no member");
+        return change(client -> removeWithRetry(client, node), node + " is not a member");
     }
 
     /** Removes a member. The operation is idempotent, so a call with an unknown outcome is repeated. */

@@ -58,8 +58,12 @@ final class Program {
         CommandLine line = new CommandLine(top);
         Help.addOptions(line);
         line.addSubcommand(new StatusCommand(context))
+                .addSubcommand(new DoctorCommand(context))
+                .addSubcommand(new DebugCommand(context))
                 .addSubcommand(new ServicesCommand(context))
                 .addSubcommand(new KeysCommand(context))
+                .addSubcommand(new LockCommand(context))
+                .addSubcommand(new LocksCommand(context))
                 .addSubcommand(new EventsCommand(context))
                 .addSubcommand(new ExplainCommand(context))
                 .addSubcommand(new FailoversCommand(context))
@@ -69,7 +73,9 @@ final class Program {
                 .addSubcommand(new UpgradeCommand(context))
                 .addSubcommand(new SnapshotCommand(context))
                 .addSubcommand(new BackupCommand(context))
+                .addSubcommand(new StandbyCommand(context))
                 .addSubcommand(new TlsCommand(context))
+                .addSubcommand(new XdsCommand(context))
                 .addSubcommand(new HashCommand(context))
                 .addSubcommand(new BenchCommand(context))
                 .addSubcommand(new DrillCommand(context))

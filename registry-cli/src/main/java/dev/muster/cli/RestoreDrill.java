@@ -77,7 +77,9 @@ final class RestoreDrill {
                         "--data=" + folder.resolve("data"),
                         "--listen=" + endpoint,
                         "--peers=" + NODE + "=" + endpoint,
-                        "--preset=local")
+                        "--preset=local",
+                        // A configuration in the environment may name a standby site, which has no part in the drill.
+                        "--standby=")
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
                 .start());
@@ -131,7 +133,7 @@ final class RestoreDrill {
         }
         throw new CliException(
                 ExitCode.ERROR,
-                "no three free ports in a row (expected: some from " + FIRST_PORT + " to " + LAST_PORT + ")");
+                "no three consecutive free ports (expected: some from " + FIRST_PORT + " to " + LAST_PORT + ")");
     }
 
     private static boolean isFree(int port) {

@@ -55,7 +55,7 @@ final class ServiceWatchPrinter {
             ServiceSnapshot first = view.snapshot();
             output.talk("watching " + context.settings().namespaceOrDefault() + "/" + service + ": "
                     + first.all().size() + " listed at revision "
-                    + Long.toUnsignedString(first.position().revision()) + "; Ctrl-C ends it");
+                    + Long.toUnsignedString(first.position().revision()) + "; press Ctrl-C to stop");
             Subscription subscription = view.onChange(list -> print(list, budget));
             while (!context.stop().await(finished, deadline.remaining(CHECK_INTERVAL)) && !deadline.isExpired()) {
                 reportStaleness(view.age());
@@ -84,7 +84,7 @@ final class ServiceWatchPrinter {
         if (staleNow != stale) {
             output.talk(
                     staleNow
-                            ? "no node vouches for the list since " + Durations.human(age) + ": it may be old"
+                            ? "no node has confirmed the list for " + Durations.human(age) + ": it may be outdated"
                             : "the list is up to date again");
         }
         stale = staleNow;

@@ -216,7 +216,7 @@ final class ServicesCommand {
         output.talk(service + " at revision "
                 + Long.toUnsignedString(result.position().revision()) + ", age " + Durations.human(result.age()));
         if (!result.known()) {
-            output.talk("no instance of it is registered");
+            output.talk("no instance is registered");
         } else if (result.notServing() > 0) {
             output.talk(result.notServing() + " more do not serve: show them with --all");
         }

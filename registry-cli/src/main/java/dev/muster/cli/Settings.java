@@ -34,4 +34,14 @@ record Settings(
     String namespaceOrDefault() {
         return namespace.isEmpty() ? DEFAULT_NAMESPACE : namespace;
     }
+
+    /** Returns the same settings for other endpoints. */
+    Settings with(Endpoints newEndpoints, boolean newDiscovery) {
+        return new Settings(newEndpoints, newDiscovery, namespace, format, timeout, token, tls);
+    }
+
+    /** Returns the same settings with other certificates. */
+    Settings with(Optional<TlsFiles> newTls) {
+        return new Settings(endpoints, discovery, namespace, format, timeout, token, newTls);
+    }
 }

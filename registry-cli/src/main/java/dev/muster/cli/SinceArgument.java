@@ -6,6 +6,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,13 +17,19 @@ import org.jspecify.annotations.Nullable;
  * @param time the time
  */
 record SinceArgument(@Nullable Duration ago, @Nullable Instant time) {
+    /** An offset without a colon, as {@code date} prints it. */
+    private static final Pattern SHORT_OFFSET = Pattern.compile("([+-]\\d\\d)(\\d\\d)$");
+
     /** Parses {@code 10m}, or an ISO 8601 time such as {@code 2026-11-22T03:00:00Z} or {@code ...+01:00}. */
     static SinceArgument parse(String text) {
         if (!text.isEmpty() && text.indexOf('T') < 0) {
             return new SinceArgument(Durations.parse(text), null);
         }
         try {
-            return new SinceArgument(null, OffsetDateTime.parse(text).toInstant());
+            return new SinceArgument(
+                    null,
+                    OffsetDateTime.parse(SHORT_OFFSET.matcher(text).replaceFirst("$1:$2"))
+                            .toInstant());
         } catch (DateTimeException e) {
             throw new IllegalArgumentException(
                     text + " (expected: a duration such as 10m, or a time such as 2026-11-22T03:00:00Z)", e);

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code muster snapshot}: takes snapshots of the nodes. */
-@Command(name = "snapshot", header = "Orders snapshots of the state.")
+@Command(name = "snapshot", header = "Takes snapshots of the state.")
 final class SnapshotCommand {
     private final Context context;
 
@@ -28,7 +28,7 @@ final class SnapshotCommand {
             name = "take",
             header = "Takes a snapshot of each node now.",
             description = "Takes one snapshot at a time. Each snapshot that the command shows is durable and "
-                    + "verified. Exits with 5 if some nodes took no snapshot.")
+                    + "verified. Exits with 5 if a node could not take a snapshot.")
     int take(
             @Option(
                             names = "--node",
@@ -89,8 +89,9 @@ final class SnapshotCommand {
         if (failures.size() == rows.size()) {
             throw failures.get(0);
         }
-        output.talk(failures.size() + " of " + rows.size()
-                + " nodes took no snapshot: see PROBLEM, and take theirs with --node when they are back");
+        output.talk(
+                failures.size() + " of " + rows.size()
+                        + " nodes have not taken a snapshot: see PROBLEM, and repeat the command with --node when they serve again");
         return ExitCode.NOT_HEALTHY;
     }
 

@@ -9,12 +9,12 @@ import java.util.Map;
 
 /**
  * Gives a command more time on a machine where its process gets little processor time. The first call to the registry needs
- * about as much of it as the start of the JVM, so a fixed timeout would end commands that only are slow. Stateless.
+ * more of it than the start of the JVM, above all with TLS, so a fixed timeout would end commands that only are slow. Stateless.
  */
 final class StartDelay {
     private static final String TIMEOUT = "MUSTER_TIMEOUT";
 
-    private static final int FACTOR = 8;
+    private static final int FACTOR = 16;
     private static final Duration SHORTEST = Durations.parse(GlobalOptions.DEFAULT_TIMEOUT);
     private static final Duration LONGEST = Duration.ofSeconds(20);
 

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
-import dev.muster.cli.output.BackupLag;
+import dev.muster.cli.output.BackupReport;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.StatusView;
 import dev.muster.client.MusterClient;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,11 +15,11 @@ import picocli.CommandLine.Command;
 /** {@code muster status}: shows the status of each node. Works without a quorum. */
 @Command(
         name = "status",
-        header = "Shows how each node stands.",
+        header = "Shows the state of each node.",
         description = {
-            "Asks every endpoint and every other member that they name, each by itself, so it works while nodes are down",
-            "and without a leader. Ends with 0 when all of them answer and serve and a leader is known, else with 5; with 2",
-            "when none can be reached."
+            "Asks each endpoint, and each other member, separately. Works while nodes are down",
+            "and without a leader. Exits with 0 if all nodes serve and a leader is known, with 2 if no node",
+            "is reachable, and otherwise with 5."
         })
 final class StatusCommand implements Callable<Integer> {
     private final Context context;
@@ -36,8 +37,9 @@ final class StatusCommand implements Callable<Integer> {
         ClusterNodes cluster = ClusterNodes.query(client.cluster());
         List<NodeAnswer<NodeStatus>> nodes = cluster.answers();
         List<String> problems = ClusterHealth.problems(cluster);
-        List<BackupLag> backups =
-                ClusterAvailability.isUnreachable(nodes) ? List.of() : BackupRegistration.lags(client, nodes);
+        List<BackupReport> backups = ClusterAvailability.isUnreachable(nodes)
+                ? List.of()
+                : RegisteredBackups.reports(client, nodes, Instant.now());
         Output output = context.output();
         output.list(
                 StatusView.COLUMNS,

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * The request of the user to stop the command: Ctrl-C or SIGTERM. A command that runs until the user stops it waits in
@@ -31,6 +32,12 @@ final class StopSignal {
     /** Reports that the command has ended with this exit code. */
     void commandEnded(int exitCode) {
         commandEnded.complete(exitCode);
+    }
+
+    /** Passes the names of signals to the receiver from now on. They no longer end this process. */
+    void passOn(Consumer<String> receiver) {
+        Signals.receive(receiver);
+        var unused = requested.thenRun(() -> receiver.accept("TERM"));
     }
 
     /**

@@ -68,11 +68,31 @@ final class TlsCommand {
     @Command(
             name = "renew",
             header = "Replaces all certificates that the authority has issued, and their keys.",
-            description = "The certificate of the authority stays. Copy the new files over the old ones.")
+            description = {
+                "The certificate of the authority stays. Copy the new files over the old ones.",
+                "To replace the authority, too: run it with --authority, copy the new ca.pem to all nodes and clients, then "
+                        + "the new certificates, run it with --drop-old, and copy ca.pem again. 'hosts.sh renew' does this."
+            })
     int renew(
+            @Option(
+                            names = "--authority",
+                            description =
+                                    "Create another authority that signs all certificates. Until --drop-old, ca.pem "
+                                            + "contains the former one, too.")
+                    boolean authority,
+            @Option(
+                            names = "--drop-old",
+                            description = "Only remove authorities from ca.pem that --authority has replaced.")
+                    boolean dropOld,
             @Option(names = "--dir", paramLabel = "FOLDER", defaultValue = "tls", description = FOLDER) Path folder,
             @Option(names = "--days", paramLabel = "DAYS", defaultValue = "365", description = DAYS) int days) {
-        return change(folder, days, TlsFolder::renew);
+        if (authority && dropOld) {
+            throw new CliException(ExitCode.INVALID, "--authority and --drop-old (expected: one after the other)");
+        }
+        if (dropOld) {
+            return run(folder, TlsFolder::dropFormerAuthority);
+        }
+        return change(folder, days, authority ? TlsFolder::replaceAuthority : TlsFolder::renew);
     }
 
     @Command(name = "show", header = "Lists the certificates in the folder and the days until they expire.")

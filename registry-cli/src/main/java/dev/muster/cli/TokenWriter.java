@@ -54,7 +54,8 @@ final class TokenWriter {
             draft.out().write((token + "\n").getBytes(StandardCharsets.US_ASCII));
             draft.commit();
         } catch (IOException e) {
-            throw new CliException(ExitCode.ERROR, "the token was created, but not stored: " + FileProblem.text(e), e);
+            throw new CliException(
+                    ExitCode.ERROR, "the token was created, but could not be written: " + FileProblem.text(e), e);
         }
     }
 }

@@ -111,7 +111,7 @@ final class UnitWaiter {
                 .filter(each -> text(each, "unit").equals(unit))
                 .findFirst()
                 .orElseThrow(() -> new CliException(
-                        ExitCode.ERROR, "the keeper has no unit " + unit + " any more; see 'muster keeper ps'"));
+                        ExitCode.ERROR, "the keeper has no unit " + unit + "; see 'muster keeper ps'"));
     }
 
     private static String phase(JsonObject status) {

@@ -24,7 +24,7 @@ final class UpgradeHint {
                 .orElse(0);
         return statuses.size() == nodes.size() && active > 0 && active < supported
                 ? Optional.of("all nodes support feature level " + supported + ", level " + active
-                        + " is active: complete the upgrade with 'muster upgrade finish' when no node has to go back to"
+                        + " is active: complete the upgrade with 'muster upgrade finish' when no node has to return to"
                         + " the old release")
                 : Optional.empty();
     }

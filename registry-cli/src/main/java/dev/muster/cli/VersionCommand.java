@@ -16,7 +16,7 @@ import picocli.CommandLine.IVersionProvider;
  * {@code muster version}: prints the version of this program. Sends no request; {@code muster status} shows the
  * versions of the nodes.
  */
-@Command(name = "version", header = "Shows the release of this program; 'status' shows those of the nodes.")
+@Command(name = "version", header = "Prints the version of this program. 'muster status' shows those of the nodes.")
 final class VersionCommand implements Callable<Integer> {
     private final Context context;
 
@@ -39,7 +39,8 @@ final class VersionCommand implements Callable<Integer> {
         return ExitCode.OK.number();
     }
 
-    private static String version() {
+    /** Returns the version of this program. */
+    static String version() {
         Properties properties = new Properties();
         try (InputStream file =
                 Objects.requireNonNull(VersionCommand.class.getResourceAsStream("version.properties"))) {

@@ -8,16 +8,7 @@ import dev.muster.cli.Shell.Run;
 import dev.muster.cli.output.Console;
 import dev.muster.client.Consistency;
 import dev.muster.client.MusterException.Reason;
-import dev.muster.core.Limits;
-import dev.muster.core.Registry;
-import dev.muster.core.RegistryState;
-import dev.muster.core.snapshot.SnapshotCodec;
-import dev.muster.internal.v1.Command;
-import dev.muster.internal.v1.Genesis;
-import dev.muster.internal.v1.Stamp;
-import dev.muster.internal.v1.TermStarted;
 import dev.muster.v1.FollowBackupResponse;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +32,7 @@ final class BackupCommandTest {
 
     @BeforeEach
     void fill() throws IOException {
-        shell.muster.backup = backup();
+        shell.muster.backup = SampleBackup.bytes();
         file = folder.resolve("muster.backup");
     }
 
@@ -50,9 +41,7 @@ final class BackupCommandTest {
         Run nowhere =
                 shell.run("backup", "save", folder.resolve("none/a.backup").toString());
         assertThat(nowhere.exitCode()).isEqualTo(ExitCode.IO.number());
-        assertThat(nowhere.talk())
-                .isEqualTo(folder.resolve("none")
-                        + ": there is no such folder (expected: one that exists, for the backup)\n");
+        assertThat(nowhere.talk()).isEqualTo(folder.resolve("none") + ": not found (expected: an existing folder)\n");
 
         Run onFolder = shell.run("backup", "save", folder.toString());
         assertThat(onFolder.exitCode()).isEqualTo(ExitCode.IO.number());
@@ -89,7 +78,7 @@ final class BackupCommandTest {
         Run refused = shell.run("backup", "save", file.toString());
 
         assertThat(cut.exitCode()).isEqualTo(ExitCode.BACKUP.number());
-        assertThat(cut.talk()).contains("not a whole backup");
+        assertThat(cut.talk()).contains("not a complete backup");
         assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED.number());
         assertThat(Files.readAllBytes(file)).isEqualTo(before);
     }
@@ -158,7 +147,7 @@ final class BackupCommandTest {
 
         public static void main(String[] arguments) throws IOException {
             FakeMuster muster = new FakeMuster();
-            muster.backup = backup();
+            muster.backup = SampleBackup.bytes();
             Console console = new Console(
                     new PrintWriter(System.out, false, StandardCharsets.UTF_8),
                     new PrintWriter(System.err, false, StandardCharsets.UTF_8));
@@ -226,23 +215,5 @@ final class BackupCommandTest {
                                 folder.resolve("n1").toString())
                         .exitCode())
                 .isZero();
-    }
-
-    private static byte[] backup() throws IOException {
-        Command first = Command.newBuilder()
-                .setStamp(Stamp.newBuilder().setTerm(1).setNode("a").setTimeMillis(1_700_000_000_000L))
-                .setTermStarted(TermStarted.newBuilder()
-                        .setNode("a")
-                        .setGenesis(Genesis.newBuilder()
-                                .setClusterId("cluster-a")
-                                .setEpochId(7)
-                                .setEpochOrdinal(1)
-                                .setFeatureLevel(Limits.FEATURE_LEVEL)
-                                .setSettings(Limits.defaultSettings())))
-                .build();
-        RegistryState state = Registry.apply(RegistryState.empty(), first).state();
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        SnapshotCodec.write(state, new SnapshotCodec.Position("registry", 1, 1), out);
-        return out.toByteArray();
     }
 }

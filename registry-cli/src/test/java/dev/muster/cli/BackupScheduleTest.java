@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.Shell.Run;
 import dev.muster.client.Principal;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,8 +21,8 @@ final class BackupScheduleTest {
 
     @Test
     void thePrincipalIsCreatedOnceAndGetsATokenEachTime() {
-        assertThat(schedule("first").exitCode()).isZero();
-        assertThat(schedule("second").exitCode()).isZero();
+        assertThat(schedule(folder, "first").exitCode()).isZero();
+        assertThat(schedule(folder, "second").exitCode()).isZero();
 
         assertThat(shell.muster.access.principals)
                 .containsExactly(new Principal("backup", List.of("backup"), List.of()));
@@ -31,7 +34,7 @@ final class BackupScheduleTest {
     void aPrincipalThatMayDoMoreGetsNoToken() {
         shell.muster.access.setPrincipal("backup", List.of("backup", "operator"));
 
-        Run refused = schedule("token");
+        Run refused = schedule(folder, "token");
 
         assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED.number());
         assertThat(refused.data()).isEmpty();
@@ -40,12 +43,49 @@ final class BackupScheduleTest {
         assertThat(folder.resolve("token")).doesNotExist();
     }
 
-    private Run schedule(String token) {
-        return shell.run(
+    @Test
+    void theManifestContainsAllSettings() {
+        shell.environment.put("MUSTER_ENDPOINTS", "[::1]:7440,beta:7440");
+        shell.environment.put("MUSTER_CACERT", "/tls/ca.pem");
+        shell.environment.put("MUSTER_CERT", "/tls/keeper.pem");
+        shell.environment.put("MUSTER_KEY", "/tls/keeper-key.pem");
+
+        Run run = schedule(folder, "token", "--every", "90m", "--keep", "7", "--then", "/bin/true");
+
+        assertThat(run.data()).isEqualTo("""
+                # Regular backups of the registry. "muster backup schedule" has written this file.
+                kind: technical
+                argv: [/opt/muster/bin/muster, backup, run, %1$s, --every, 90m, --keep, 7, --then, /bin/true]
+                environment:
+                  MUSTER_ENDPOINTS: "[::1]:7440,beta:7440"
+                  MUSTER_TOKEN_FILE: %1$s/token
+                  MUSTER_CACERT: /tls/ca.pem
+                  MUSTER_CERT: /tls/keeper.pem
+                  MUSTER_KEY: /tls/keeper-key.pem
+                # A second process must not use the same folder.
+                memory: {restarts: 0}
+                """.formatted(folder));
+    }
+
+    @Test
+    void pathsAreQuotedAndCannotContainVariables() throws IOException {
+        Path spaced = Files.createDirectory(folder.resolve("a, \"b\": #\u009b"));
+        assertThat(schedule(spaced, "token").data()).contains("/a, \\\"b\\\": #\\u009b\", --every, 24h");
+
+        Run refused = schedule(Files.createDirectory(folder.resolve("${host}")), "other");
+        assertThat(refused.exitCode()).isEqualTo(ExitCode.INVALID.number());
+        assertThat(refused.talk()).contains("${host}: contains ${");
+        assertThat(folder.resolve("other")).doesNotExist();
+    }
+
+    private Run schedule(Path backups, String token, String... options) {
+        List<String> command = new ArrayList<>(List.of(
                 "backup",
                 "schedule",
-                folder.toString(),
+                backups.toString(),
                 "--out",
-                folder.resolve(token).toString());
+                folder.resolve(token).toString()));
+        command.addAll(List.of(options));
+        return shell.run(command.toArray(String[]::new));
     }
 }

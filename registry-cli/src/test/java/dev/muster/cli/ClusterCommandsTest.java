@@ -69,7 +69,19 @@ final class ClusterCommandsTest {
         assertThat(shell.run("members", "replace", "b", "d", "-w", "simple").data())
                 .isEqualTo("a\tc\td\n");
         assertThat(shell.run("members", "remove", "d").data())
-                .isEqualTo("d is no member; the cluster has a, c and survives the loss of 0\n");
+                .isEqualTo("d is not a member; the cluster has a, c and survives the loss of 0\n");
+    }
+
+    @Test
+    void lostAnswerDoesNotEndTheWaiting() {
+        shell.muster.cluster.lostAnswers = 1;
+        shell.muster.cluster.steps.add(JoinStep.MEMBER);
+        assertThat(shell.run("members", "add", "c").exitCode()).isZero();
+
+        shell.muster.cluster.lostAnswers = 1;
+        Run late = shell.run("members", "add", "d", "--wait", "0s");
+        assertThat(late.exitCode()).isEqualTo(1);
+        assertThat(late.talk()).contains("no answer in time");
     }
 
     @Test
@@ -77,7 +89,7 @@ final class ClusterCommandsTest {
         shell.muster.cluster.steps.addAll(List.of(JoinStep.AWAITED, JoinStep.AWAITED));
         Run run = shell.run("members", "add", "c", "--wait", "10ms");
         assertThat(run.exitCode()).isEqualTo(5);
-        assertThat(run.talk()).contains("c is no member yet", "repeat the command to go on");
+        assertThat(run.talk()).contains("c is not a member yet", "repeat the command to continue");
     }
 
     @Test
@@ -240,7 +252,7 @@ final class ClusterCommandsTest {
                 a     127.0.0.1:7440         -      -      -  disk full
                 b     127.0.0.1:7450       812   1001   4096
                 """);
-        assertThat(run.talk()).contains("1 of 2 nodes took no snapshot");
+        assertThat(run.talk()).contains("1 of 2 nodes have not taken a snapshot");
         assertThat(run.exitCode()).isEqualTo(5);
         assertThat(shell.run("snapshot", "take", "--node", "a").exitCode()).isEqualTo(4);
     }

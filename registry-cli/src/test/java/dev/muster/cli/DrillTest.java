@@ -102,7 +102,8 @@ final class DrillTest {
         Run run = shell.run("drill", "leader-kill");
         assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED.number());
         assertThat(run.talk())
-                .contains("a (process " + ProcessHandle.current().pid() + ") is killed by this: say so with --yes");
+                .contains("a (process " + ProcessHandle.current().pid()
+                        + ") is killed by this drill: confirm it with --yes");
         assertThat(muster.cluster.transfers).isEmpty();
         assertThat(muster.asked).isEmpty();
     }

@@ -111,14 +111,14 @@ final class EventsCommandTest {
         var listener = shell.muster.events.listener.join();
         shell.muster.events.all.forEach(listener);
         assertThat(running.join().data().lines()).hasSize(2);
-        assertThat(running.join().talk()).contains("following events");
+        assertThat(running.join().talk()).contains("waiting for events");
         assertThat(shell.muster.events.closed).isTrue();
         assertThat(shell.muster.events.queries).containsExactly(EventQuery.all());
     }
 
     @Test
     void tailSinceATimeIsAskedForByThatTime() {
-        CompletableFuture<Run> running = tail("--since", "1970-01-01T00:00:04Z");
+        CompletableFuture<Run> running = tail("--since", "1970-01-01T01:00:04+0100");
         shell.muster.events.listener.join();
         shell.stop.request();
         running.join();

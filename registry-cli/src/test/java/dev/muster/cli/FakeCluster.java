@@ -38,6 +38,8 @@ final class FakeCluster implements ClusterAdmin {
     final List<String> transfers = new ArrayList<>();
     /** The answers of the next calls that add a member. */
     final Deque<JoinStep> steps = new ArrayDeque<>();
+    /** How many of these calls get no answer first. */
+    int lostAnswers;
 
     static NodeAnswer<NodeStatus> leader(String node, int port) {
         return NodeAnswer.of(address(port), status(node, NodeRole.LEADER, "a", true));
@@ -83,6 +85,43 @@ final class FakeCluster implements ClusterAdmin {
         return NodeAnswer.of(
                 address(port),
                 status("c-1", node, role, "a", notReady.isEmpty(), "", 1, 1, notReady, ports, warnings, members));
+    }
+
+    /** Returns the same answer of a node that runs another release and supports another feature level. */
+    static NodeAnswer<NodeStatus> upgraded(NodeAnswer<NodeStatus> node, String version, int supported) {
+        NodeStatus status = node.answer().orElseThrow();
+        return NodeAnswer.of(
+                node.endpoint(),
+                new NodeStatus(
+                        status.position(),
+                        status.age(),
+                        status.clusterId(),
+                        status.node(),
+                        status.storageId(),
+                        status.role(),
+                        status.term(),
+                        status.leader(),
+                        status.leaderAddress(),
+                        status.ready(),
+                        status.grey(),
+                        status.diskTime(),
+                        status.appliedIndex(),
+                        status.commitIndex(),
+                        status.snapshotIndex(),
+                        status.services(),
+                        status.instances(),
+                        status.leases(),
+                        status.sessions(),
+                        status.watches(),
+                        status.heldLeases(),
+                        status.uptime(),
+                        version,
+                        status.featureLevel(),
+                        supported,
+                        status.notReady(),
+                        status.unreachablePorts(),
+                        status.warnings(),
+                        status.members()));
     }
 
     private static Member member(String node, int port) {
@@ -171,6 +210,11 @@ final class FakeCluster implements ClusterAdmin {
 
     @Override
     public JoinStep addMember(String node) {
+        if (lostAnswers > 0) {
+            lostAnswers--;
+            throw new MusterException(
+                    MusterException.Reason.UNKNOWN_OUTCOME, MusterException.Fate.UNKNOWN, "no answer in time");
+        }
         JoinStep step = steps.remove();
         if (step == JoinStep.MEMBER) {
             members.add(new Member(node, "s-" + node, "", "", false));

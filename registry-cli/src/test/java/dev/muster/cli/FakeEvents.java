@@ -30,9 +30,6 @@ final class FakeEvents implements EventLog {
     /** The actor of the next events. */
     String actor = "n1";
 
-    /** The incarnation in the next event of type INSTANCE_FENCED. */
-    long fenced;
-
     private final Map<String, Long> incarnations = new HashMap<>();
     final List<EventQuery> queries = new ArrayList<>();
     final CompletableFuture<Consumer<RegistryEvent>> listener = new CompletableFuture<>();
@@ -50,7 +47,7 @@ final class FakeEvents implements EventLog {
         if (type == EventType.INSTANCE_REGISTERED || type == EventType.INSTANCE_REPLACED) {
             incarnations.merge(id, sequence, (before, now) -> now);
         }
-        long incarnation = type == EventType.INSTANCE_FENCED ? fenced : incarnations.getOrDefault(id, sequence);
+        long incarnation = incarnations.getOrDefault(id, sequence);
         RegistryEvent event = new RegistryEvent(
                 sequence,
                 sequence,
@@ -73,31 +70,6 @@ final class FakeEvents implements EventLog {
                         : Optional.empty());
         all.add(event);
         return event;
-    }
-
-    /** Adds an event that a client appended about an instance. */
-    void appendByClient(String id, String kind, String text) {
-        RegistryEvent event = add(EventType.CLIENT, id, null, 0, text);
-        all.set(
-                all.size() - 1,
-                new RegistryEvent(
-                        event.sequence(),
-                        event.revision(),
-                        event.time(),
-                        event.type(),
-                        kind,
-                        event.cause(),
-                        event.actor(),
-                        event.key(),
-                        event.incarnation(),
-                        event.status(),
-                        event.keyspace(),
-                        event.keys(),
-                        event.lease(),
-                        event.session(),
-                        event.term(),
-                        event.pair(),
-                        event.failover()));
     }
 
     @Override

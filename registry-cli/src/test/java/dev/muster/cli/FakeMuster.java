@@ -7,6 +7,7 @@ import dev.muster.client.Change;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.Consistency;
 import dev.muster.client.EventLog;
+import dev.muster.client.Explanations;
 import dev.muster.client.Keyspace;
 import dev.muster.client.Keyspaces;
 import dev.muster.client.LookupQuery;
@@ -43,14 +44,20 @@ final class FakeMuster implements MusterClient {
     final List<Object> asked = Collections.synchronizedList(new ArrayList<>());
     LookupResult lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, List.of(), false, 0, 0);
 
+    /** The explanations of the node; null if it runs an older release. */
+    @Nullable
+    Explanations explanations;
+
     /** Whether a lookup returns the instances that were registered, instead of {@link #lookup}. */
     boolean listsWhatWasRegistered;
+
+    /** A backup is complete when this is. */
+    volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
 
     final List<byte[]> pieces = new ArrayList<>();
     byte[] backup = {};
 
-    @Nullable
-    RuntimeException refusal;
+    volatile @Nullable RuntimeException refusal;
 
     @Nullable
     Settings settings;
@@ -94,6 +101,16 @@ final class FakeMuster implements MusterClient {
     public LookupResult lookup(LookupQuery query) {
         ask(query);
         return listsWhatWasRegistered ? registered() : lookup;
+    }
+
+    @Override
+    public Explanations explain(LookupQuery query) {
+        ask(query);
+        if (explanations == null) {
+            throw new MusterException(
+                    MusterException.Reason.UNSUPPORTED, MusterException.Fate.NOT_APPLIED, "an older release");
+        }
+        return explanations;
     }
 
     @Override
@@ -184,6 +201,7 @@ final class FakeMuster implements MusterClient {
                 ask(consistency);
                 try {
                     out.write(backup);
+                    disk.join();
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -217,8 +235,9 @@ final class FakeMuster implements MusterClient {
 
     private void ask(Object question) {
         asked.add(question);
-        if (refusal != null) {
-            throw refusal;
+        RuntimeException current = refusal;
+        if (current != null) {
+            throw current;
         }
     }
 

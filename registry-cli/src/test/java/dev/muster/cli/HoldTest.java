@@ -58,7 +58,7 @@ final class HoldTest {
         assertThat(running).isNotDone();
         shell.stop.request();
         assertThat(running.join().talk()).contains("""
-                        lost the registration of default/orders/orders-1, registering it again
+                        default/orders/orders-1 is not registered any more; registering it again
                         registered default/orders/orders-1 again
                         """);
     }
@@ -70,7 +70,7 @@ final class HoldTest {
         Run run = running.join();
         assertThat(run.exitCode()).isEqualTo(4);
         assertThat(run.talk())
-                .endsWith("default/orders/orders-1 was registered by another process, which is the one that counts now:"
+                .endsWith("default/orders/orders-1 was registered by another process, which has replaced this one:"
                         + " stop the program behind this one [FENCED]\n");
     }
 

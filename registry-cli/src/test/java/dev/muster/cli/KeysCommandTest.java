@@ -74,13 +74,14 @@ final class KeysCommandTest {
         Run dry = shell.run("keys", "resume", "invoice", "--from", "1000");
         assertThat(dry.exitCode()).isZero();
         assertThat(dry.data())
-                .isEqualTo("keyspace invoice would go on with 1000; 111 was next in the backup, 889 numbers between are"
-                        + " lost\n");
-        assertThat(dry.talk()).isEqualTo("nothing was changed: say it again with --yes\n");
+                .isEqualTo(
+                        "keyspace invoice would continue with 1000; 111 was next in the backup, 889 numbers between are"
+                                + " lost\n");
+        assertThat(dry.talk()).isEqualTo("nothing was changed: repeat the command with --yes\n");
         assertThat(shell.muster.keyspaces.requests).isEmpty();
 
         Run done = shell.run("keys", "resume", "invoice", "--from", "1000", "--yes");
-        assertThat(done.data()).startsWith("keyspace invoice goes on with 1000; ");
+        assertThat(done.data()).startsWith("keyspace invoice continues with 1000; ");
         assertThat(shell.muster.keyspaces.requests).containsExactly("invoice from 1000");
 
         assertThat(shell.run("keys", "resume", "invoice", "--from", "110", "--yes")
@@ -104,7 +105,7 @@ final class KeysCommandTest {
     void noKeyspacesIsNoDataAndAWordBeside() {
         Run run = shell.run("keys", "ls");
         assertThat(run.data()).isEmpty();
-        assertThat(run.talk()).isEqualTo("there are no keyspaces: make one with 'muster keys create NAME'\n");
+        assertThat(run.talk()).isEqualTo("there are no keyspaces: create one with 'muster keys create NAME'\n");
     }
 
     @Test

@@ -35,18 +35,18 @@ final class ProgramTest {
         assertThat(run.talk()).isEmpty();
         assertThat(run.data())
                 .contains(
-                        "  status      Shows how each node stands.",
+                        "  status      Shows the state of each node.",
                         "  services    Reads and changes",
-                        "  events      Tells what happened",
-                        "  explain     Tells why",
+                        "  events      Shows the event log",
+                        "  explain     Explains why",
                         "  failovers   Lists the changes",
-                        "  members     Shows and changes who belongs",
-                        "  leader      Decides which node leads.",
-                        "  snapshot    Orders snapshots",
+                        "  members     Shows and changes the members",
+                        "  leader      Changes the leader.",
+                        "  snapshot    Takes snapshots",
                         "  hash        Shows whether",
                         "  server      Runs a node",
                         "  recover     Saves what is left",
-                        "  version     Shows the release",
+                        "  version     Prints the version",
                         "  completion  Prints a script");
         for (ExitCode code : ExitCode.values()) {
             assertThat(run.data()).contains("  " + code.number() + "   " + code.meaning());
@@ -73,6 +73,9 @@ final class ProgramTest {
                 "leader transfer",
                 "snapshot take",
                 "hash",
+                "doctor",
+                "debug bundle",
+                "upgrade plan",
                 "version",
                 "completion"
             })
@@ -125,7 +128,7 @@ final class ProgramTest {
         assertThat(run.talk())
                 .isEqualTo(
                         "cannot reach any of 10.0.0.1:7440,10.0.0.2:7440 (peers in " + file
-                                + "): connection refused; check that a node runs there, or name others with --endpoints HOST:PORT,...\n");
+                                + "): connection refused; check that a node runs there, or name other endpoints with --endpoints HOST:PORT,...\n");
         assertThat(run.exitCode()).isEqualTo(2);
     }
 

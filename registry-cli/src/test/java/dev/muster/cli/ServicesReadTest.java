@@ -195,7 +195,7 @@ final class ServicesReadTest {
         Run run = shell.run("services", "get", "orders");
         assertThat(run.exitCode()).isZero();
         assertThat(run.data()).isEmpty();
-        assertThat(run.talk()).isEqualTo("default/orders at revision 812, age 0ms\nno instance of it is registered\n");
+        assertThat(run.talk()).isEqualTo("default/orders at revision 812, age 0ms\nno instance is registered\n");
     }
 
     @Test

@@ -157,7 +157,7 @@ final class ServicesWriteTest {
         Run run = shell.run("services", "deregister", "orders/orders-1");
         assertThat(run.exitCode()).isEqualTo(1);
         assertThat(run.talk())
-                .isEqualTo("the answer was lost [UNKNOWN_OUTCOME]; it may have been done: look with"
+                .isEqualTo("the answer was lost [UNKNOWN_OUTCOME]; it may have been executed: check with"
                         + " 'muster services get' or 'muster status' before trying again\n");
     }
 

@@ -13,14 +13,14 @@ final class StartDelayTest {
 
     @Test
     void aSlowStartExtendsTheDefaultTimeoutOnly() {
-        assertThat(extend(Map.of(), Duration.ofSeconds(2))).containsEntry("MUSTER_TIMEOUT", "16000ms");
+        assertThat(extend(Map.of(), Duration.ofSeconds(1))).containsEntry("MUSTER_TIMEOUT", "16000ms");
         assertThat(extend(Map.of("MUSTER_TIMEOUT", "3s"), Duration.ofSeconds(2)))
                 .containsEntry("MUSTER_TIMEOUT", "3s");
     }
 
     @Test
     void aNormalStartChangesNothing() {
-        assertThat(extend(Map.of(), Duration.ofMillis(600))).isEmpty();
+        assertThat(extend(Map.of(), Duration.ofMillis(300))).isEmpty();
         assertThat(extend(Map.of(), Duration.ofSeconds(-100))).isEmpty();
     }
 

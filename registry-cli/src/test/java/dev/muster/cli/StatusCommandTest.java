@@ -13,6 +13,7 @@ import dev.muster.client.NodeRole;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.UnreachablePort;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -137,13 +138,51 @@ final class StatusCommandTest {
     }
 
     @Test
+    void regularBackupsAreShownWithTheirAgeOrProblem() {
+        threeNodes();
+        ServiceInstance folder = ServiceInstance.of(InstanceKey.of("muster", "backup", "vault-1"))
+                .endpoint("file", "vault", 1)
+                .metadata(Map.of("host", "vault", "folder", "/b", "revision", "810", "interval", "PT24H"));
+        String lastGood = Instant.now().minus(Duration.ofMinutes(200)).toString();
+        ServiceInstance good = folder.metadata("last-good", lastGood);
+        shell.muster.lookup = new LookupResult(
+                FakeCluster.POSITION,
+                Duration.ZERO,
+                List.of(
+                        good,
+                        good.status(InstanceStatus.DOWN).metadata("problem", "the disk\u001b[1m is full"),
+                        folder.metadata("last-good", "yesterday"),
+                        folder.metadata("interval", "PT2000000000000H")),
+                true,
+                0,
+                0);
+
+        Run run = shell.run("status");
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.talk()).isEqualTo("""
+                backup in vault:/b: last good one 3 h ago
+                warning: backup in vault:/b: the disk\\u001b[1m is full; last good one 3 h ago
+                backup in vault:/b: no good one yet
+                backup in vault:/b: revision 810 is durable, 2 behind
+                """);
+        assertThat(shell.run("status", "-w", "json").data()).contains("""
+                      "behind": 2,
+                      "stale": true,
+                      "intervalMillis": 86400000,
+                      "problem": "the disk\\u001b[1m is full",
+                      "lastGood": "%s"
+                """.formatted(lastGood));
+    }
+
+    @Test
     void upgradeThatCanBeFinishedIsMentioned() {
         shell.muster.cluster.status.add(FakeCluster.supporting("a", 7440, 1, 2));
         shell.muster.cluster.status.add(FakeCluster.supporting("b", 7450, 1, 2));
         Run run = shell.run("status");
         assertThat(run.talk())
                 .isEqualTo("all nodes support feature level 2, level 1 is active: complete the upgrade with"
-                        + " 'muster upgrade finish' when no node has to go back to the old release\n");
+                        + " 'muster upgrade finish' when no node has to return to the old release\n");
         assertThat(run.exitCode()).isZero();
 
         shell.muster.cluster.status.add(FakeCluster.supporting("c", 7460, 1, 1));
@@ -207,7 +246,7 @@ final class StatusCommandTest {
         Run run = shell.run("status");
         assertThat(run.talk()).isEqualTo("""
                 warning: a: look at this
-                1 of 3 members serve, which is no majority
+                1 of 3 members serve, which is not a majority
                 not healthy: c at 127.0.0.1:7460 does not answer: connection refused
                 not healthy: b does not serve: it has not heard the leader for 12 s
                 not healthy: a cannot reach b at 127.0.0.1:7451 (Raft)
@@ -230,7 +269,7 @@ final class StatusCommandTest {
         assertThat(run.data()).contains("candidate");
         assertThat(run.talk()).isEqualTo("""
                 not healthy: a does not serve (it is candidate and knows no leader)
-                not healthy: no leader is known: writes wait until a majority of the nodes runs and is connected
+                not healthy: no leader is known: writes wait until a majority of the nodes is running and connected
                 """);
         assertThat(run.exitCode()).isEqualTo(5);
     }
@@ -275,7 +314,7 @@ final class StatusCommandTest {
         assertThat(run.talk())
                 .isEqualTo(
                         "cannot reach any of 127.0.0.1:7440,127.0.0.1:7450 (--endpoints): connection refused; check that a node runs"
-                                + " there, or name others with --endpoints HOST:PORT,...\n");
+                                + " there, or name other endpoints with --endpoints HOST:PORT,...\n");
         assertThat(run.exitCode()).isEqualTo(2);
     }
 

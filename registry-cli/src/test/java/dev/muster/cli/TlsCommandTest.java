@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.muster.tls.PemFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -37,15 +38,15 @@ final class TlsCommandTest {
 
     @Test
     void initIssuesACertificateForEachNodeAndTheOperator() throws IOException, GeneralSecurityException {
-        Shell.Run run =
-                shell.run("tls", "init", "--nodes", "n1=alpha+10.0.0.1,n2=beta", "--dir", folder, "-w", "simple");
+        Shell.Run run = shell.run(
+                "tls", "init", "--nodes", "n1=alpha+10.0.0.1,n2=app_muster_2", "--dir", folder, "-w", "simple");
 
         assertThat(run.exitCode()).as(run.talk()).isZero();
         assertThat(run.data().lines().map(line -> List.of(line.split("\t", -1)).subList(0, 3)))
                 .containsExactly(
                         List.of("Muster CA", "ca", ""),
                         List.of("n1", "node", "alpha,10.0.0.1"),
-                        List.of("n2", "node", "beta"),
+                        List.of("n2", "node", "app_muster_2"),
                         List.of("operator", "client", ""));
         X509Certificate authority = certificate("ca.pem");
         X509Certificate node = certificate("n1.pem");
@@ -110,6 +111,54 @@ final class TlsCommandTest {
     }
 
     @Test
+    void authorityIsReplacedInTwoSteps() throws IOException, GeneralSecurityException {
+        shell.run("tls", "init", "--nodes", "n1=alpha", "--dir", folder);
+        shell.run("tls", "add", "orders", "--dir", folder);
+        X509Certificate former = authorities().get(0);
+
+        assertThat(shell.run("tls", "renew", "--authority", "--dir", folder).exitCode())
+                .isZero();
+
+        X509Certificate next = authorities().get(0);
+        assertThat(authorities()).containsExactly(next, former);
+        for (String file : List.of("n1.pem", "orders.pem", "operator.pem")) {
+            certificate(file).verify(next.getPublicKey());
+        }
+        assertThat(names(certificate("n1.pem"))).containsExactlyInAnyOrder("muster://node/n1", "alpha");
+        byte[] node = Files.readAllBytes(Path.of(folder, "n1.pem"));
+        shell.run("tls", "renew", "--authority", "--dir", folder);
+        assertThat(authorities()).as("repeated").containsExactly(next, former);
+        assertThat(Path.of(folder, "n1.pem")).hasBinaryContent(node);
+
+        assertThat(shell.run("tls", "renew", "--drop-old", "--dir", folder).exitCode())
+                .isZero();
+
+        assertThat(authorities()).containsExactly(next);
+        shell.run("tls", "renew", "--authority", "--dir", folder);
+        assertThat(authorities()).hasSize(2).endsWith(next).doesNotContain(former);
+    }
+
+    @Test
+    void interruptedReplacementOfTheAuthorityIsCompleted() throws IOException, GeneralSecurityException {
+        shell.run("tls", "init", "--nodes", "n1=alpha", "--dir", folder);
+        byte[] former = Files.readAllBytes(Path.of(folder, "ca.pem"));
+        byte[] node = Files.readAllBytes(Path.of(folder, "n1.pem"));
+        shell.run("tls", "renew", "--authority", "--dir", folder);
+        Files.write(Path.of(folder, "n1.pem"), node);
+
+        shell.run("tls", "renew", "--authority", "--dir", folder);
+        certificate("n1.pem").verify(authorities().get(0).getPublicKey());
+
+        Files.write(Path.of(folder, "ca.pem"), former);
+        assertRefused("the authority has not been replaced", ExitCode.IO, "renew", "--drop-old");
+        shell.run("tls", "renew", "--authority", "--dir", folder);
+        assertThat(authorities()).hasSize(2);
+        assertThat(shell.run("tls", "add", "orders", "--dir", folder).exitCode())
+                .as("the key belongs to the authority")
+                .isZero();
+    }
+
+    @Test
     void furtherCertificatesAreAdded() throws IOException, GeneralSecurityException {
         shell.run("tls", "init", "--nodes", "n1=alpha", "--dir", folder);
 
@@ -134,6 +183,7 @@ final class TlsCommandTest {
         assertRefused("--days: 0 (expected: 1 to 3650)", "init", "--nodes", "n1=alpha", "--days", "0");
         assertRefused("ca.pem: there is no such file", "show");
         assertRefused("ca.pem: there is no such file", "renew");
+        assertRefused("--authority and --drop-old (expected: one", "renew", "--authority", "--drop-old");
         assertThat(Path.of(folder)).doesNotExist();
     }
 
@@ -152,12 +202,20 @@ final class TlsCommandTest {
     }
 
     private void assertRefused(String message, String... arguments) {
+        assertRefused(message, ExitCode.INVALID, arguments);
+    }
+
+    private void assertRefused(String message, ExitCode code, String... arguments) {
         List<String> all = new ArrayList<>(List.of("tls"));
         all.addAll(List.of(arguments));
         all.addAll(List.of("--dir", folder));
         Shell.Run run = shell.run(all.toArray(String[]::new));
-        assertThat(run.exitCode()).isEqualTo(ExitCode.INVALID.number());
+        assertThat(run.exitCode()).isEqualTo(code.number());
         assertThat(run.talk()).contains(message);
+    }
+
+    private List<X509Certificate> authorities() throws IOException {
+        return PemFile.readCertificates(Path.of(folder, "ca.pem"));
     }
 
     private X509Certificate certificate(String file) throws IOException, GeneralSecurityException {

@@ -32,7 +32,7 @@ final class WatchTest {
                        6  registered  orders-3  up        grpc=grpc://h3:80
                        7  removed     orders-1  draining  grpc=grpc://h1:80
                 """);
-        assertThat(run.talk()).isEqualTo("watching default/orders: 1 listed at revision 1; Ctrl-C ends it\n");
+        assertThat(run.talk()).isEqualTo("watching default/orders: 1 listed at revision 1; press Ctrl-C to stop\n");
         assertThat(run.exitCode()).isZero();
         assertThat(shell.muster.view.closed).isTrue();
     }
@@ -76,12 +76,12 @@ final class WatchTest {
     void oldListIsToldOnceAndItsRenewalToo() {
         CompletableFuture<Run> running = watch();
         shell.muster.view.age = Duration.ofSeconds(20);
-        await().until(() -> shell.talk.toString().contains("vouches"));
+        await().until(() -> shell.talk.toString().contains("has confirmed"));
         shell.muster.view.age = Duration.ofSeconds(1);
         await().until(() -> shell.talk.toString().contains("up to date again"));
         shell.stop.request();
         assertThat(running.join().talk()).endsWith("""
-                        no node vouches for the list since 20s: it may be old
+                        no node has confirmed the list for 20s: it may be outdated
                         the list is up to date again
                         """);
     }

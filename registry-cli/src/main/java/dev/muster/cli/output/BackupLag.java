@@ -13,20 +13,39 @@ import com.google.gson.JsonObject;
  *     report
  * @param stale whether the folder has been behind for more than 30 s
  */
-public record BackupLag(String host, String folder, long revision, long behind, boolean stale) {
-    /** Returns the progress as a message for the user. */
-    public String sentence() {
-        return "backup in " + host + ":" + folder + ": revision " + Long.toUnsignedString(revision) + " is durable, "
-                + behind + " behind" + (stale ? ", stale" : "");
+public record BackupLag(String host, String folder, long revision, long behind, boolean stale) implements BackupReport {
+    @Override
+    public String problem() {
+        return stale ? behind + " revisions behind" : "";
     }
 
-    JsonObject json() {
+    @Override
+    public boolean isRecent() {
+        return !stale;
+    }
+
+    @Override
+    public String sentence() {
+        return place() + ": revision " + Long.toUnsignedString(revision) + " is durable, " + behind + " behind"
+                + (stale ? ", stale" : "");
+    }
+
+    @Override
+    public JsonObject json() {
+        return fields().toObject();
+    }
+
+    @Override
+    public String place() {
+        return "backup in " + host + ":" + folder;
+    }
+
+    JsonFields fields() {
         return new JsonFields()
                 .text("host", host)
                 .text("folder", folder)
                 .number("revision", revision)
                 .number("behind", behind)
-                .flag("stale", stale)
-                .toObject();
+                .flag("stale", stale);
     }
 }

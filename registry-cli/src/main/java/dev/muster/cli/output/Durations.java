@@ -58,6 +58,17 @@ public final class Durations {
         return duration.toDays() + "d" + duration.toHoursPart() + "h";
     }
 
+    /** Returns the duration in its largest unit, for example {@code 3 h}. */
+    public static String rough(Duration duration) {
+        if (duration.toMinutes() == 0) {
+            return duration.toSeconds() + " s";
+        }
+        if (duration.toHours() == 0) {
+            return duration.toMinutes() + " min";
+        }
+        return duration.toDays() == 0 ? duration.toHours() + " h" : duration.toDays() + " d";
+    }
+
     private static ChronoUnit unit(String name) {
         return switch (name) {
             case "ms" -> ChronoUnit.MILLIS;

@@ -9,7 +9,7 @@ import com.google.gson.JsonObject;
  * Serializes JSON and escapes characters that are unsafe on a terminal. A separate class, so that only commands with
  * JSON output load Gson's serializer.
  */
-final class JsonText {
+public final class JsonText {
     private static final Gson LINE =
             new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
     private static final Gson PAGE = LINE.newBuilder().setPrettyPrinting().create();
@@ -22,7 +22,7 @@ final class JsonText {
     }
 
     /** Returns the object with line breaks and indentation. */
-    static String page(JsonObject object) {
+    public static String page(JsonObject object) {
         return TerminalText.json(PAGE.toJson(object));
     }
 }

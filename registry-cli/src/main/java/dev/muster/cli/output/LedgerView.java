@@ -38,7 +38,7 @@ public final class LedgerView {
                 + " issued, " + keyspace.returned() + " returned, " + keyspace.lost() + " lost";
         return keyspace.summarised() == 0
                 ? line
-                : line + "; " + keyspace.summarised() + " of them are too long ago to be listed";
+                : line + "; " + keyspace.summarised() + " of them are too old to be listed";
     }
 
     private static JsonObject json(LedgerRange range) {

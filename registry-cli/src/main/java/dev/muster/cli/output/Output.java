@@ -51,6 +51,11 @@ public final class Output {
                 });
     }
 
+    /** Writes a JSON document for another program, whatever format the user chose. */
+    public void document(JsonObject document) {
+        console.data(JsonText.page(document));
+    }
+
     /** Returns a writer for rows that arrive over time. In JSON format each row is an object on its own line. */
     public <T> Feed<T> feed(Columns<T> columns, Function<? super T, JsonObject> json) {
         return new Feed<>(

@@ -34,14 +34,14 @@ public final class StatusView {
 
     private StatusView() {}
 
-    /** Returns the status of all nodes and followed backups, and the problems of the cluster. */
+    /** Returns the status of all nodes and backups, and the problems of the cluster. */
     public static JsonObject document(
-            List<NodeRow> nodes, List<String> problems, List<BackupLag> backups, OptionalInt failuresTolerated) {
+            List<NodeRow> nodes, List<String> problems, List<BackupReport> backups, OptionalInt failuresTolerated) {
         JsonFields fields = new JsonFields()
                 .flag("healthy", problems.isEmpty())
                 .texts("problems", problems)
                 .array("nodes", nodes.stream().map(StatusView::json).toList())
-                .array("backups", backups.stream().map(BackupLag::json).toList());
+                .array("backups", backups.stream().map(BackupReport::json).toList());
         failuresTolerated.ifPresent(count -> fields.number("failuresTolerated", count));
         return fields.toObject();
     }

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli;
+
+import dev.muster.client.Endpoint;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.ServiceInstance;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * A folder with backups as an instance of the service {@code muster/backup}: its id, and the names of its metadata.
+ * Stateless.
+ */
+final class BackupInstance {
+    static final String NAMESPACE = "muster";
+    static final String SERVICE = "backup";
+
+    static final String FOLDER = "folder";
+    static final String HOST = "host";
+    /** The newest durable revision in the folder. */
+    static final String REVISION = "revision";
+
+    /** The time between two regular backups. Followed backups have none. The metrics of the nodes read it, too. */
+    static final String INTERVAL = "interval";
+    /** When the newest good regular backup was started. */
+    static final String LAST_GOOD = "last-good";
+    /** Why the last regular backup failed. */
+    static final String PROBLEM = "problem";
+
+    private static final int MAX_HOST_CHARS = 64;
+
+    private BackupInstance() {}
+
+    /** Describes a folder on this host that follows the registry. */
+    static ServiceInstance followed(Path folder) {
+        return describe(folder, "");
+    }
+
+    /** Describes a folder on this host with regular backups. Its id begins with the name of the host, for events. */
+    static ServiceInstance regular(Path folder, Duration interval) {
+        return describe(folder, idPrefix(host())).metadata(INTERVAL, interval.toString());
+    }
+
+    /** Uses only characters that are valid at each feature level. */
+    static String idPrefix(String host) {
+        String name = host.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-") + "-";
+        return name.substring(Math.max(0, name.length() - MAX_HOST_CHARS)).replaceFirst("^-+", "");
+    }
+
+    private static ServiceInstance describe(Path folder, String idPrefix) {
+        String host = host();
+        String path = folder.toAbsolutePath().normalize().toString();
+        // Host names and paths can contain characters that are invalid in an instance id.
+        String id = idPrefix + String.format("%08x", (host + ":" + path).hashCode());
+        return ServiceInstance.of(InstanceKey.of(NAMESPACE, SERVICE, id))
+                // An instance needs an endpoint, but a backup has no port. The metadata contains the real host name.
+                .endpoint(new Endpoint("folder", "file", "localhost", 1))
+                .metadata(Map.of(FOLDER, path, HOST, host));
+    }
+
+    private static String host() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "localhost";
+        }
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli;
+
+import dev.muster.cli.output.Durations;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Hands a backup to the program of the user, which copies it elsewhere. Stateless. */
+final class BackupProgram {
+    private BackupProgram() {}
+
+    /**
+     * Runs the program with everything that it starts.
+     *
+     * @throws CliException if it fails, or does not end in time and is killed
+     */
+    static void run(Path program, Path backup, Duration time) {
+        String name = "--then " + program;
+        try (CommandGroup group = CommandGroup.start(List.of(program.toString(), backup.toString()), Map.of())) {
+            if (!group.ends(time)) {
+                throw new CliException(
+                        ExitCode.ERROR,
+                        name + ": killed, because it still ran after " + Durations.human(time)
+                                + "; see why it hangs, or let it copy in the background");
+            }
+            int exitCode = group.exitCode().join();
+            if (exitCode != 0) {
+                throw new CliException(
+                        ExitCode.ERROR,
+                        name + ": ended with " + exitCode
+                                + " (expected: 0); the output of 'muster backup run' contains what it" + " printed");
+            }
+        }
+    }
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli;
+
+import dev.muster.backup.BackupArchive.Whole;
+import dev.muster.cli.BackupRound.Result;
+import dev.muster.cli.output.Durations;
+import dev.muster.client.MusterClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Implements {@code muster backup run}: runs a {@link BackupRound} whenever a backup is due, and reports the results, until
+ * the user stops the command. Rounds run on a thread of their own, so that one that hangs is reported, too. Not
+ * thread-safe.
+ */
+final class RegularBackups {
+    /** The computer can sleep, and its clock can be changed, while this process waits for the next backup. */
+    private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofMinutes(1);
+
+    private static final Duration UNLIMITED = Duration.ofDays(36_500);
+    /** How long an interrupted round may take to delete its temporary files. */
+    private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Context context;
+    private final Path folder;
+    private final BackupPlan plan;
+    private final Duration roundTime;
+    private final BackupRound round;
+    private final RegularBackupRegistration registration;
+    private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> new Thread(task, "backup-round"));
+    private Optional<Whole> newest = Optional.empty();
+
+    private RegularBackups(
+            Context context,
+            Path folder,
+            BackupPlan plan,
+            Duration roundTime,
+            BackupRound round,
+            RegularBackupRegistration registration) {
+        this.context = context;
+        this.folder = folder;
+        this.plan = plan;
+        this.roundTime = roundTime;
+        this.round = round;
+        this.registration = registration;
+    }
+
+    /**
+     * Saves backups until the user stops the command.
+     *
+     * @param roundTime after which time a round is reported as hanging
+     * @throws CliException if another process has taken over the folder
+     */
+    static ExitCode run(Context context, MusterClient client, Path folder, BackupPlan plan, Duration roundTime) {
+        try (RegularBackupRegistration registration =
+                RegularBackupRegistration.announce(client, folder, plan.every())) {
+            return new RegularBackups(
+                            context,
+                            folder,
+                            plan,
+                            roundTime,
+                            new BackupRound(context, client, folder, plan),
+                            registration)
+                    .run();
+        }
+    }
+
+    private ExitCode run() {
+        try {
+            boolean isStopped = false;
+            while (!isStopped) {
+                isStopped = runRound();
+            }
+        } finally {
+            endRound();
+        }
+        if (registration.replaced().isDone()) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    folder
+                            + ": another 'muster backup run' on this host uses the same folder, and has replaced this one"
+                            + " (expected: one for each folder)");
+        }
+        return ExitCode.OK;
+    }
+
+    /** Runs a round and waits until the next one is due. Returns whether to stop. */
+    private boolean runRound() {
+        CompletableFuture<Result> result = CompletableFuture.supplyAsync(() -> round.run(Instant.now()), worker);
+        if (!awaitStopOr(result, roundTime)) {
+            String problem = "the backup still runs after " + Durations.human(roundTime)
+                    + "; check whether the disk of this folder hangs";
+            context.output().talk(now() + " " + problem);
+            registration.report(new Result(newest, problem));
+            awaitStopOr(result, UNLIMITED);
+        }
+        if (!result.isDone()) {
+            return true;
+        }
+        Result last = result.join();
+        newest = last.newest();
+        registration.report(last);
+        if (last.problem().isEmpty()) {
+            return awaitNext();
+        }
+        context.output()
+                .talk(now() + " failed, next attempt in " + Durations.rough(plan.retry()) + ": " + last.problem());
+        return awaitStopOr(new CompletableFuture<>(), plan.retry());
+    }
+
+    private boolean awaitNext() {
+        Duration left = untilNext();
+        while (left.compareTo(Duration.ZERO) > 0) {
+            Duration pause = left.compareTo(CLOCK_CHECK_INTERVAL) < 0 ? left : CLOCK_CHECK_INTERVAL;
+            if (awaitStopOr(new CompletableFuture<>(), pause)) {
+                return true;
+            }
+            left = untilNext();
+        }
+        return false;
+    }
+
+    private Duration untilNext() {
+        return newest.map(last -> plan.untilDue(last.entry().time(), Instant.now()))
+                .orElse(Duration.ZERO);
+    }
+
+    /** Waits until the event, the user or another process ends the wait. Returns false after the timeout. */
+    private boolean awaitStopOr(CompletableFuture<?> event, Duration timeout) {
+        return context.stop().await(CompletableFuture.anyOf(event, registration.replaced()), timeout);
+    }
+
+    private static Instant now() {
+        return Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private void endRound() {
+        worker.shutdownNow();
+        try {
+            var unused = worker.awaitTermination(CLEAN_UP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.doctor;
+
+import dev.muster.cli.output.BackupReport;
+import java.util.List;
+
+/** Checks the backups that are registered in the cluster. */
+final class BackupCheck implements Check {
+    private static final String SUBJECT = "backup";
+
+    private final List<BackupReport> backups;
+
+    BackupCheck(List<BackupReport> backups) {
+        this.backups = backups;
+    }
+
+    @Override
+    public List<Finding> run() {
+        if (backups.isEmpty()) {
+            return List.of(Finding.note(
+                    SUBJECT,
+                    "no backup is registered, or this caller may not see it",
+                    "save one each night with 'muster backup schedule', or each change with 'muster backup follow'"));
+        }
+        return backups.stream()
+                .filter(backup -> !backup.problem().isEmpty())
+                .map(backup -> Finding.warning(
+                        SUBJECT,
+                        "the " + backup.place() + ": " + backup.problem(),
+                        "see that the backup runs on " + backup.host() + ", and that its disk has room"))
+                .toList();
+    }
+}

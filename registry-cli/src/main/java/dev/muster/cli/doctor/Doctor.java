@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.doctor;
+
+import dev.muster.cli.output.NodeRow;
+import dev.muster.config.HostPort;
+import dev.muster.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides what has to be checked on a host and in its cluster. Immutable. */
+public final class Doctor {
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Path OWN_PROCESS = Path.of("/proc/self");
+
+    private final Surroundings surroundings;
+    private final Duration limit;
+
+    /** {@code limit} is the longest time for all checks together. */
+    Doctor(Surroundings surroundings, Duration limit) {
+        this.surroundings = surroundings;
+        this.limit = limit;
+    }
+
+    /** Creates a doctor for this host. {@code tls} has the certificates of the caller; empty for plaintext. */
+    public static Doctor onThisHost(Optional<TlsFiles> tls) {
+        return new Doctor(Surroundings.real(node -> date(tls, node)), LIMIT);
+    }
+
+    private static String date(Optional<TlsFiles> tls, HostPort node) throws IOException {
+        return NodeHttp.create(tls, HTTP_TIMEOUT).get(node, "/livez", 0).date();
+    }
+
+    /**
+     * Runs all checks.
+     *
+     * @param node the settings of the node on this host; empty if there is none
+     * @param process the folder of its process in {@code /proc}; empty if it does not run
+     */
+    public List<Finding> examine(Optional<NodeSettings> node, Optional<Path> process, Cluster cluster) {
+        List<Check.Named> checks = new ArrayList<>();
+        node.ifPresent(settings -> addNode(checks, settings, process));
+        cluster.tls()
+                .filter(files ->
+                        node.flatMap(NodeSettings::tls).filter(files::equals).isEmpty())
+                .ifPresent(files -> addTls(checks, files, false));
+        add(
+                checks,
+                "limits",
+                new LimitsCheck(
+                        process.orElse(OWN_PROCESS),
+                        process.isPresent() ? "the node" : "a process that is started here",
+                        surroundings.groups()));
+        hosts(node, cluster).forEach(host -> add(checks, "names", new NameCheck(host, surroundings.resolver())));
+        cluster.nodes().forEach(row -> addPeer(checks, row, node));
+        add(checks, "versions", new VersionCheck(cluster.statuses()));
+        if (!cluster.statuses().isEmpty()) {
+            add(checks, "backup", new BackupCheck(cluster.backups()));
+        }
+        add(checks, "status", cluster::findings);
+        return Examination.run(checks, limit);
+    }
+
+    private void addNode(List<Check.Named> checks, NodeSettings node, Optional<Path> process) {
+        add(checks, "disk", new DiskSpaceCheck(node.data(), node.diskReserve(), surroundings.space()));
+        add(checks, "disk", new DiskLatencyCheck(node.data(), surroundings.nanoTime()));
+        add(checks, "data", () -> new FolderCheck(node.data(), user(process)).run());
+        node.listen()
+                .ifPresent(own -> add(checks, "names", new LoopbackCheck(own, node.peers(), surroundings.resolver())));
+        node.tls().ifPresent(files -> addTls(checks, files, true));
+    }
+
+    private void addTls(List<Check.Named> checks, TlsFiles files, boolean isNode) {
+        add(checks, "certificates", new CertificateCheck(files, isNode, surroundings.clock()));
+        files.key().ifPresent(key -> add(checks, "tls", new KeyAccessCheck(key)));
+    }
+
+    private void addPeer(List<Check.Named> checks, NodeRow row, Optional<NodeSettings> node) {
+        HostPort address = HostPort.parse(row.answer().endpoint());
+        add(checks, "ports", new PortsCheck(row, node.isPresent(), surroundings.dialer()));
+        // A node that does not answer is one finding, not two.
+        if (row.answer().answer().isPresent() && node.map(NodeSettings::http).orElse(true)) {
+            add(checks, "clock", new ClockCheck(row.name(), address, surroundings.dates(), surroundings.clock()));
+        }
+    }
+
+    private static Set<String> hosts(Optional<NodeSettings> node, Cluster cluster) {
+        return Stream.concat(
+                        node.stream().flatMap(settings -> settings.peers().stream()),
+                        cluster.nodes().stream()
+                                .map(row -> HostPort.parse(row.answer().endpoint())))
+                .map(HostPort::host)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Optional<String> user(Optional<Path> process) throws IOException {
+        return process.isPresent() ? Optional.of(Files.getOwner(process.get()).getName()) : Optional.empty();
+    }
+
+    private static void add(List<Check.Named> checks, String subject, Check check) {
+        checks.add(new Check.Named(subject, check));
+    }
+}

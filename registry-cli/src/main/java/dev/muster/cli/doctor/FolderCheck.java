@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.doctor;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks that the data folder exists, that nobody else can read it, and that its files belong to the user of the node. Commands
+ * of root, such as a restored backup, leave files that the node cannot write.
+ */
+final class FolderCheck implements Check {
+    private static final String SUBJECT = "data";
+    private static final int MAX_FILES = 10_000;
+    private static final int DEPTH = 3;
+    private static final String ROOT_OF_DISK = "lost+found";
+
+    private final Path data;
+    private final Optional<String> user;
+
+    /** {@code user} runs the node; empty if it does not run, and the owner of the folder counts. */
+    FolderCheck(Path data, Optional<String> user) {
+        this.data = data;
+        this.user = user;
+    }
+
+    @Override
+    public List<Finding> run() throws IOException {
+        if (!Files.exists(data)) {
+            return List.of(Finding.problem(
+                    SUBJECT,
+                    "the data folder " + data + " does not exist",
+                    "start the node, which creates it, or correct `data`"));
+        }
+        if (!Files.isDirectory(data) || !Files.isReadable(data) || !Files.isExecutable(data)) {
+            return List.of(Finding.problem(
+                    SUBJECT,
+                    "the data folder " + data + " cannot be read",
+                    "run this as root or as the user of the node; if it is no folder, correct `data`"));
+        }
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(data);
+        if (permissions.contains(PosixFilePermission.OTHERS_READ)
+                || permissions.contains(PosixFilePermission.OTHERS_WRITE)
+                || permissions.contains(PosixFilePermission.GROUP_WRITE)) {
+            return List.of(Finding.problem(
+                    SUBJECT, "other users have access to the data folder " + data, "run 'chmod 700 " + data + "'"));
+        }
+        String owner = user.isPresent() ? user.get() : owner(data);
+        return foreignFile(owner)
+                .map(file -> Finding.problem(
+                        SUBJECT,
+                        file.path() + " belongs to " + file.owner() + ", but the node runs as " + owner,
+                        "run 'chown -R " + owner + ": " + data + "' as root"))
+                .stream()
+                .toList();
+    }
+
+    /** Returns the first file that belongs to somebody else. The node may delete files meanwhile. */
+    private Optional<Owned> foreignFile(String owner) throws IOException {
+        List<Owned> found = new ArrayList<>();
+        Files.walkFileTree(data, Set.of(), DEPTH, new SimpleFileVisitor<>() {
+            private int visited;
+
+            @Override
+            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+                return folder.endsWith(ROOT_OF_DISK) ? FileVisitResult.SKIP_SUBTREE : visitFile(folder, attributes);
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                try {
+                    String actual = owner(file);
+                    if (!actual.equals(owner)) {
+                        found.add(new Owned(file, actual));
+                    }
+                } catch (IOException deleted) {
+                    return FileVisitResult.CONTINUE;
+                }
+                return found.isEmpty() && ++visited < MAX_FILES ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException deleted) {
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return found.stream().findFirst();
+    }
+
+    private record Owned(Path path, String owner) {}
+
+    private static String owner(Path file) throws IOException {
+        return Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName();
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.doctor;
+
+import dev.muster.config.HostPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * What the checks know of the host and the network. Immutable.
+ *
+ * @param clock the clock of this host
+ * @param nanoTime a monotonic clock
+ * @param groups the folder of the control groups
+ * @param space measures the free space of disks
+ * @param resolver resolves host names
+ * @param dialer connects to ports
+ * @param dates asks nodes for their time
+ */
+record Surroundings(
+        Clock clock,
+        LongSupplier nanoTime,
+        Path groups,
+        DiskSpaceCheck.FreeSpace space,
+        NameCheck.Resolver resolver,
+        PortsCheck.Dialer dialer,
+        ClockCheck.DateSource dates) {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Returns the real host and network. */
+    static Surroundings real(ClockCheck.DateSource dates) {
+        return new Surroundings(
+                Clock.systemUTC(),
+                System::nanoTime,
+                Path.of("/sys/fs/cgroup"),
+                Surroundings::freeSpace,
+                InetAddress::getByName,
+                Surroundings::connect,
+                dates);
+    }
+
+    /** Some file systems do not tell their size. */
+    private static long freeSpace(Path folder) throws IOException {
+        Path existing = folder;
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        FileStore disk = Files.getFileStore(existing);
+        return disk.getTotalSpace() == 0 ? Long.MAX_VALUE : disk.getUsableSpace();
+    }
+
+    private static void connect(HostPort address) throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(address.host(), address.port()), Math.toIntExact(CONNECT_TIMEOUT.toMillis()));
+        }
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.output;
+
+import com.google.gson.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The state of the regular backups in a folder.
+ *
+ * @param lag how far the newest good backup is behind the cluster
+ * @param lastGood when the newest good backup was started; empty before the first one
+ * @param age the time since then
+ * @param interval the time between two backups
+ * @param problem why the last attempt failed; empty if it succeeded
+ */
+public record RegularBackup(BackupLag lag, Optional<Instant> lastGood, Duration age, Duration interval, String problem)
+        implements BackupReport {
+    @Override
+    public String host() {
+        return lag.host();
+    }
+
+    @Override
+    public String place() {
+        return lag.place();
+    }
+
+    /** A process that has just started has no problem, and may have no backup. */
+    @Override
+    public boolean isRecent() {
+        return problem.isEmpty() && lastGood.isPresent();
+    }
+
+    @Override
+    public String sentence() {
+        String place = place() + ": ";
+        String newest = lastGood.map(time -> "last good one " + Durations.rough(age) + " ago")
+                .orElse("no good one yet");
+        return problem.isEmpty() ? place + newest : "warning: " + place + problem + "; " + newest;
+    }
+
+    @Override
+    public JsonObject json() {
+        JsonFields fields = lag.fields().millis("intervalMillis", interval).text("problem", problem);
+        lastGood.ifPresent(time -> fields.time("lastGood", time));
+        return fields.toObject();
+    }
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.cli.output.BackupLag;
+import dev.muster.cli.output.RegularBackup;
+import dev.muster.config.HostPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plants one problem after the other on a healthy host. */
+final class DoctorTest {
+    @TempDir
+    private Path folder;
+
+    private HealthyHost host;
+
+    @BeforeEach
+    void everythingIsInOrder() throws IOException {
+        host = new HealthyHost(folder);
+        assertThat(host.examine()).isEmpty();
+        assertThat(host.data).as("the measurement leaves nothing").isEmptyDirectory();
+    }
+
+    @Test
+    void almostFullDisk() {
+        host.free = 100L << 20;
+        finds(
+                "problem: 100 MiB are free on the disk of " + host.data + " (disk.reserve: 256 MiB)",
+                "make room on this disk");
+        host.free = 300L << 20;
+        finds("warning: 300 MiB are free", "before the node refuses writes");
+        host.settings.put("disk.reserve", "10MiB");
+        assertThat(host.examine()).isEmpty();
+    }
+
+    @Test
+    void slowDisk() {
+        host.disk = Duration.ofMillis(250);
+        finds("warning: the disk of " + host.data + " takes 250 ms for a small durable write", "use a local disk");
+    }
+
+    @Test
+    void wrongClock() {
+        host.othersNow = host.now.plusSeconds(60);
+        assertThat(host.examine())
+                .hasSize(3)
+                .allMatch(line -> line.matches("problem: the clock of this host is (59|60) s"
+                        + " behind that of n[123] \\(expected: at most 5 s\\); synchronize the clocks of all hosts.*"));
+        host.othersNow = host.now.minusSeconds(60);
+        assertThat(host.examine()).allMatch(line -> line.contains("s ahead of that of n"));
+        host.othersNow = host.now.minusSeconds(5);
+        assertThat(host.examine()).isEmpty();
+    }
+
+    @Test
+    void blockedPorts() {
+        host.blocked.add(new HostPort("beta", 7441));
+        finds(
+                "problem: this host cannot reach the Raft port beta:7441 of n2, although its client port answers",
+                "open port 7441 in the firewalls");
+
+        host.blocked.clear();
+        host.blocked.add(new HostPort("beta", 7440));
+        host.nodes.set(1, HealthyHost.silent("n2", "beta"));
+        finds(
+                "problem: this host cannot reach the client port beta:7440 of n2, although its Raft port answers",
+                "open port 7440 in the firewalls");
+
+        host.blocked.add(new HostPort("beta", 7441));
+        finds(
+                "problem: n2 at beta:7440 does not answer, and neither does its Raft port: no answer",
+                "start the node, or open its ports 7440 to 7442");
+
+        host.blocked.clear();
+        finds(
+                "problem: n2 at beta:7440 accepts connections but gives no answer: no answer",
+                "compare the certificates");
+    }
+
+    @Test
+    void certificatesThatExpire() {
+        host.now = host.now.plus(Duration.ofDays(360));
+        host.othersNow = host.now;
+        assertThat(host.examine()).singleElement().asString().startsWith("warning: the certificate in ");
+        host.now = host.now.plus(Duration.ofDays(10));
+        host.othersNow = host.now;
+        finds(
+                "problem: the certificate in " + host.tls.resolve("n1.pem") + " expired on ",
+                "renew it with 'hosts.sh renew'");
+    }
+
+    @Test
+    void keyOfAnotherCertificate() throws IOException {
+        host.settings.put("tls.key", host.tls.resolve("n2-key.pem").toString());
+        finds(
+                "problem: " + host.tls.resolve("n2-key.pem") + ": the private key of another certificate",
+                "copy the certificate, its key and ca.pem again");
+
+        Files.delete(host.tls.resolve("n2-key.pem"));
+        finds("n2-key.pem: there is no such file or folder", "copy the certificate");
+    }
+
+    @Test
+    void foreignAuthority() throws IOException {
+        Path other = Files.createDirectory(folder.resolve("other"));
+        host.settings.put("tls.ca", new HealthyHost(other).tls.resolve("ca.pem").toString());
+        finds("other nodes would reject it", "copy the certificate");
+    }
+
+    @Test
+    void keyThatEverybodyCanRead() throws IOException {
+        Path key = host.tls.resolve("n1-key.pem");
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+        finds("problem: every user of this host can read the private key " + key, "run 'chmod o= " + key);
+    }
+
+    @Test
+    void lowLimits() throws IOException {
+        host.limits(1024, 30_000);
+        finds("warning: the node may open only 1024 files (expected: at least 4096)", "LimitNOFILE=65536");
+        host.limits(65_536, 100);
+        finds("warning: the user of the node may have only 100 processes and threads", "LimitNPROC");
+        host.limits(65_536, 30_000);
+        Files.writeString(host.groups.resolve("pids.max"), "150\n");
+        finds("warning: the control group of the node has 0 of at most 150 processes", "TasksMax=infinity");
+    }
+
+    @Test
+    void nameThatDoesNotResolve() {
+        host.addresses.remove("gamma");
+        finds("problem: this host cannot resolve the name gamma", "add it to DNS or to /etc/hosts");
+    }
+
+    @Test
+    void ownNameOnLoopback() {
+        host.addresses.put("alpha", "127.0.1.1");
+        finds(
+                "problem: other hosts cannot reach the node, because alpha is a loopback address on this host",
+                "correct alpha in /etc/hosts, or set `listen` to 0.0.0.0:7440");
+        host.settings.put("listen", "0.0.0.0:7440");
+        assertThat(host.examine()).isEmpty();
+    }
+
+    @Test
+    void differentVersions() {
+        host.nodes.set(2, HealthyHost.answering("n3", "gamma", "0.2.0"));
+        finds("warning: the nodes run different releases: 0.2.0 on n3 and 0.3.0 on n1, n2", "complete the upgrade");
+    }
+
+    @Test
+    void failingBackup() {
+        BackupLag lag = new BackupLag("delta", "/backups", 17, 900, true);
+        host.backups.set(0, lag);
+        finds("warning: the backup in delta:/backups: 900 revisions behind", "runs on delta");
+        host.backups.set(
+                0,
+                new RegularBackup(lag, Optional.empty(), Duration.ZERO, Duration.ofDays(1), "No space left on device"));
+        finds("warning: the backup in delta:/backups: No space left on device", "its disk has room");
+        host.backups.clear();
+        finds("note: no backup is registered", "'muster backup schedule'");
+    }
+
+    @Test
+    void unusableDataFolder() throws IOException {
+        Files.setPosixFilePermissions(host.data, PosixFilePermissions.fromString("rwxr-xr-x"));
+        finds("problem: other users have access to the data folder " + host.data, "run 'chmod 700 " + host.data);
+
+        Files.delete(host.data);
+        finds("problem: the data folder " + host.data + " does not exist", "start the node, which creates it");
+
+        Files.createFile(host.data);
+        finds(
+                "problem: the data folder " + host.data + " cannot be read",
+                "run this as root or as the user of the node");
+    }
+
+    @Test
+    void checksThatFailOrHangAreFindings() {
+        CountDownLatch never = new CountDownLatch(1);
+        assertThat(Examination.run(
+                                List.of(
+                                        new Check.Named("disk", () -> {
+                                            try {
+                                                never.await();
+                                            } catch (InterruptedException e) {
+                                                Thread.currentThread().interrupt();
+                                            }
+                                            return List.of();
+                                        }),
+                                        new Check.Named("names", () -> {
+                                            throw new IOException("broken");
+                                        })),
+                                Duration.ofMillis(200))
+                        .stream()
+                        .map(Finding::problem))
+                .containsExactly("the check of 'disk' had no result after 0 s", "the check of 'names' failed: broken");
+    }
+
+    private void finds(String problem, String remedy) {
+        assertThat(host.examine()).singleElement().asString().contains(problem, remedy);
+    }
+}
