@@ -18,15 +18,18 @@ usage: hosts.sh COMMAND HOST... [OPTION...]
   add NEW HOST...          adds the host NEW to the cluster of HOST...
   remove LOST HOST...      removes the host LOST from the cluster; HOST... are the other hosts
   replace LOST NEW HOST...  replaces the host LOST by the host NEW; HOST... are the other hosts
-  renew HOST...            replaces the certificates of all nodes, keepers and the operator; nothing is restarted
+  renew HOST...            replaces the certificates of all nodes, keepers and clients; nothing is restarted
+  renew --authority HOST...  creates another certificate authority, which the nodes trust besides the old one
+  renew --drop-old HOST...   makes the nodes trust only the new authority, and restarts one after the other
   down HOST...             stops the nodes; their data stays
 
   --tls FOLDER  the certificate authority and the certificate of the operator (./tls). The first "up" creates the folder;
                 all commands but "status" and "down" need it. Keep it in a safe place: it gives access to everything.
+                A folder with ca.pem and the certificate of a person is enough unless a command issues certificates.
   --insecure    installs nodes without TLS: everybody who can connect to port 7440 or 7441 of a host can read and change
                 the registry. Use it only in a network that you trust.
   --restore BACKUP  "up" starts a new cluster with the content of this file
-  --at-once     "restart" restarts all nodes at the same time. The cluster does not serve until they run again.
+  --at-once     restarts all nodes at the same time. The cluster does not serve until they run again.
   --timeout SECONDS  how long the nodes may take to start and to catch up (300)
 
 HOST... are all hosts of the cluster. Those that do not answer are left out; the exit code is then 5.
@@ -40,6 +43,8 @@ say() { echo "hosts: $*" >&2; }
 fail() { say "$@"; exit "${code:-1}"; }
 
 here=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")
+# shellcheck source=deploy/hosts/pem.sh
+source "$here/hosts/pem.sh"
 # shellcheck source=deploy/hosts/ssh.sh
 source "$here/hosts/ssh.sh"
 # shellcheck source=deploy/hosts/plan.sh
@@ -49,7 +54,7 @@ source "$here/hosts/install.sh"
 # shellcheck source=deploy/hosts/commands.sh
 source "$here/hosts/commands.sh"
 
-command=${1:-} hosts=() insecure='' at_once='' timeout_seconds=300 backup='' tls=tls
+command=${1:-} hosts=() insecure='' at_once='' renewal='' timeout_seconds=300 backup='' tls=tls
 if [[ $command == --help || $command == -h ]]; then usage; exit; fi
 shift || true
 while (($# > 0)); do
@@ -57,6 +62,10 @@ while (($# > 0)); do
     --help | -h) usage; exit ;;
     --insecure) insecure=yes ;;
     --at-once) at_once=yes ;;
+    --authority | --drop-old)
+      [[ $command == renew && -z $renewal ]] || code=3 fail "$command: $1 (expected: only with renew, and only one of them)"
+      renewal=${1#--}
+      ;;
     --restore)
       [[ -f ${2:-} && -r $2 ]] || code=3 fail "--restore: ${2:-nothing} (expected: a backup that this user can read)"
       backup=$2
@@ -82,7 +91,10 @@ case $command in
   up | status | restart | add | remove | replace | renew | down) ;;
   *) usage >&2; code=3 fail "${command:-no command}: unknown command" ;;
 esac
-if [[ -n $at_once && $command != restart ]]; then code=3 fail "$command: --at-once (expected: only with restart)"; fi
+if [[ $command == renew ]]; then renewal=${renewal:-certificates}; fi
+if [[ -n $at_once && $command != restart && $renewal != drop-old ]]; then
+  code=3 fail "$command: --at-once (expected: only with restart and renew --drop-old)"
+fi
 if [[ -n $backup && $command != up ]]; then code=3 fail "$command: --restore (expected: only with up)"; fi
 twice=$(printf '%s\n' "${hosts[@]##*@}" | sort | uniq -d | paste -s -d ' ')
 [[ -z $twice ]] || code=3 fail "$twice: listed twice (expected: each host once)"

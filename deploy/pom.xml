@@ -69,6 +69,7 @@
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <muster.distribution>${project.build.directory}/muster-${project.version}</muster.distribution>
+            <muster.version>${project.version}</muster.version>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -144,6 +145,154 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <!-- Writes the description of the HTTP API. Stays behind the assembly, because the profile "packages" adds
+             an execution that needs it. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
+        <executions>
+          <execution>
+            <id>openapi</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>java</goal>
+            </goals>
+            <configuration>
+              <mainClass>dev.muster.server.ApiDocument</mainClass>
+              <arguments>
+                <argument>${project.build.directory}/openapi.json</argument>
+              </arguments>
+              <systemProperties>
+                <systemProperty>
+                  <!-- The class path has the log providers of several programs, which is not worth a warning here. -->
+                  <key>slf4j.internal.verbosity</key>
+                  <value>ERROR</value>
+                </systemProperty>
+              </systemProperties>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Packages for operating systems, see docs/PACKAGES.md: ./mvnw -Dquick -DskipTests -Ppackages package -pl deploy -am -->
+      <id>packages</id>
+      <dependencies>
+        <dependency>
+          <!-- The schema of manifests, for a test. -->
+          <groupId>io.kubernetes</groupId>
+          <artifactId>client-java-api</artifactId>
+          <version>27.0.1</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <version>1.15</version>
+            <executions>
+              <execution>
+                <id>debian</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>jdeb</goal>
+                </goals>
+                <configuration>
+                  <deb>${project.build.directory}/muster_${project.version}_all.deb</deb>
+                  <controlDir>${project.basedir}/src/main/deb/control</controlDir>
+                  <attach>false</attach>
+                  <changesEnabled>false</changesEnabled>
+                  <!-- Jars are compressed already. -->
+                  <compression>gzip</compression>
+                  <dataSet>
+                    <data>
+                      <src>${project.build.directory}/muster-${project.version}</src>
+                      <type>directory</type>
+                      <excludes>bin/**,cds/**,systemd/**,LICENSE</excludes>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/opt/muster</prefix>
+                        <filemode>644</filemode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <src>${project.build.directory}/muster-${project.version}/bin</src>
+                      <type>directory</type>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/opt/muster/bin</prefix>
+                        <filemode>755</filemode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>link</type>
+                      <linkName>/usr/bin/muster</linkName>
+                      <linkTarget>/opt/muster/bin/muster</linkTarget>
+                      <symlink>true</symlink>
+                    </data>
+                    <data>
+                      <src>${project.basedir}/src/main/dist/systemd</src>
+                      <type>directory</type>
+                      <includes>*.service</includes>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/usr/lib/systemd/system</prefix>
+                        <filemode>644</filemode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <src>${project.basedir}/src/main/deb/copyright</src>
+                      <type>file</type>
+                      <dst>/usr/share/doc/muster/copyright</dst>
+                    </data>
+                    <data>
+                      <src>${project.basedir}/src/main/deb/needrestart.conf</src>
+                      <type>file</type>
+                      <dst>/etc/needrestart/conf.d/muster.conf</dst>
+                      <conffile>true</conffile>
+                    </data>
+                    <data>
+                      <type>template</type>
+                      <paths>
+                        <path>/etc/muster/keeper</path>
+                      </paths>
+                    </data>
+                  </dataSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>image</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/src/main/image/build.sh</executable>
+                  <arguments>
+                    <argument>${project.build.directory}/muster-${project.version}</argument>
+                    <argument>${project.version}</argument>
+                    <argument>${java.home}</argument>
+                    <argument>${project.build.outputTimestamp}</argument>
+                    <argument>${project.build.directory}/muster-${project.version}-image.tar</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -16,7 +16,7 @@ TEXT
 }
 
 here=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")
-dir=$here/target/cluster base_port=7440 stop='' running='' kept='' secure=''
+dir=$here/target/cluster base_port=7440 stop='' kept='' secure=''
 while (($# > 0)); do
   case $1 in
     --stop) stop=yes ;;
@@ -30,9 +30,8 @@ while (($# > 0)); do
 done
 
 step() { printf '\n%s\n' "$*" >&2; }
-# Closes the pipes of the tour, because the nodes must not inherit them.
-cluster() { "$here/cluster.sh" "$@" --dir "$dir" 3<&- 4>&-; }
-tour() { "$here/muster" tour "$1" --endpoints "$endpoints" --dir "$dir/tour" "${@:2}"; }
+cluster() { "$here/cluster.sh" "$@" --dir "$dir"; }
+muster() { "$here/muster" "$@" --endpoints "$endpoints"; }
 
 # Prints the manifest of a service that can be made to crash.
 demo() {
@@ -47,35 +46,7 @@ memory: {restarts: 20}
 TEXT
 }
 
-# Starts the tour in the background. Its output is file descriptor 3, its input is file descriptor 4.
-start_tour() {
-  mkdir -p "$dir/tour"
-  rm -f "$dir/tour/output" "$dir/tour/input"
-  mkfifo "$dir/tour/output" "$dir/tour/input"
-  tour run <"$dir/tour/input" >"$dir/tour/output" &
-  running=$!
-  exec 4>"$dir/tour/input" 3<"$dir/tour/output"
-}
-
-# Waits for a line of the tour's output.
-await_line() {
-  local line=''
-  IFS= read -r -t 60 -u 3 line || true
-  if [[ $line != "$1" ]]; then
-    step "The tour failed."
-    exit 1
-  fi
-}
-
-# Closes the input of the tour. It then removes its registrations and ends.
-end_tour() {
-  exec 4>&-
-  wait "$running"
-  running=''
-}
-
 finish() {
-  if [[ -n $running ]]; then kill "$running" 2>/dev/null || true; fi
   if [[ -n $stop ]]; then cluster down; fi
 }
 
@@ -108,30 +79,20 @@ if [[ -n $secure ]]; then
 fi
 
 step "Registering a service, and finding it through another node"
-start_tour
-await_line writing
-
-step "Writing 500 registrations per second, and killing the leader"
-sleep 1
-leader=$(cluster leader)
-killed_at=$(date +%s%3N)
-cluster kill "$leader"
-echo "  killed the leader, node $leader, with SIGKILL" >&2
-sleep 3
-echo enough >&4
-await_line written
-
-step "Waiting for the killed node${kept:+, which the keeper restarts}"
-cluster up
-
-step "Reading every acknowledged registration from every node"
-tour verify --killed-at "$killed_at"
-
-end_tour
+muster tour greet
 
 if [[ -n $kept ]]; then
+  step "Writing registrations, killing the leader, and reading every acknowledged one from every node"
+  muster drill leader-kill --yes
+  muster hash --wait 30s
+
   step "Killing the service, and then exhausting its memory"
-  tour fall
+  muster tour fall
+else
+  step "Killing the leader, and starting it again"
+  cluster kill "$(cluster leader)"
+  muster services ls
+  cluster up
 fi
 
 if [[ -n $stop ]]; then

@@ -12,12 +12,25 @@ up() {
   for host in "${hosts[@]}"; do changed+=$(<"$work/$host.out"); done
   await_all ${changed:+check}
   admit_keepers
+  test_http_ports
   for host in "${hosts[@]}"; do
-    if [[ ${fact[$host uses]:-$release} != "$release" ]]; then
+    if [[ ${fact[$host uses]:-$release} != "$release" && -z ${fact[$host packaged]:-} ]]; then
       say "$host has ${fact[$host uses]}; to change to $release, run: hosts.sh restart ${hosts[*]}"
     fi
   done
+  report_packages
   finish "On other machines: export MUSTER_ENDPOINTS=$endpoints${secure:+$(certificate_variables)}"
+}
+
+# Names the hosts with the package of another release than that of this script, which does not replace packages.
+report_packages() {
+  local host
+  for host in "${hosts[@]}"; do
+    if [[ -n ${fact[$host packaged]:-} && ${fact[$host uses]} != "$release" ]]; then
+      say "$host has the package of ${fact[$host uses]}; to change to $release, install that package, and then run:" \
+        "hosts.sh restart ${hosts[*]}"
+    fi
+  done
 }
 
 backup() { cat -- "$backup"; }
@@ -35,9 +48,11 @@ report_absent() {
   fi
 }
 
-# Prints the variables with which commands use the certificate of the operator, for a shell.
+# Prints the variables with which commands use the same certificate as this script, for a shell.
 certificate_variables() {
-  printf ' MUSTER_CACERT=%q MUSTER_CERT=%q MUSTER_KEY=%q' "$tls/ca.pem" "$tls/operator.pem" "$tls/operator-key.pem"
+  local own
+  own=$tls/$(own_certificate)
+  printf ' MUSTER_CACERT=%q MUSTER_CERT=%q MUSTER_KEY=%q' "$tls/ca.pem" "$own.pem" "$own-key.pem"
 }
 
 admit_keepers() {
@@ -56,7 +71,7 @@ await_all() {
     say "$host:"
     cat -- "$work/$host.out" >&2
   done
-  code=5 fail "the cluster is not healthy; its nodes go on trying. When the cause is removed, run this command again"
+  code=5 fail "the cluster is not healthy; its nodes keep trying. When the cause is removed, run this command again"
 }
 
 # Waits for a state of the cluster, as a command of "muster tour" observes it from a host. If one host cannot confirm
@@ -101,14 +116,26 @@ restart() {
   restart_together always "${apart[@]}"
   restart_together unless-listening "${idle[@]}"
   # Some of these may not serve before all are restarted.
-  for host in "${unclear[@]}"; do restart_one "$host"; done
+  for host in "${unclear[@]}"; do restart_one "$host" restart always %node "${members[@]}"; done
   if ((${#apart[@]} + ${#idle[@]} + ${#unclear[@]} > 0)); then await_all; fi
-  mapfile -t active < <(in_order "${active[@]}")
-  for host in "${active[@]}"; do
-    restart_one "$host"
+  restart_in_turn restart always %node "${members[@]}" -- "${active[@]}"
+  report_packages
+  finish
+}
+
+# Restarts one node after the other with a function of on-host.sh, and goes on only when all nodes serve.
+# usage: restart_in_turn FUNCTION ARGUMENT... -- HOST...
+restart_in_turn() {
+  local call=() ordered host
+  while [[ $1 != -- ]]; do
+    call+=("$1")
+    shift
+  done
+  mapfile -t ordered < <(in_order "${@:2}")
+  for host in "${ordered[@]}"; do
+    restart_one "$host" "${call[@]}"
     await_all
   done
-  finish
 }
 
 # Adds each host to one of the lists of "restart". A node that runs but does not seem to serve is unclear while any node
@@ -149,11 +176,11 @@ some_node_serves() {
   [[ $serves == yes ]]
 }
 
-# Restarts the node of a host if the others are a majority that serves.
+# Restarts the node of a host if the others are a majority that serves. usage: restart_one HOST FUNCTION ARGUMENT...
 restart_one() {
   require_majority_without "$1"
   say "$1 is restarted"
-  everywhere restart always %node "${members[@]}" -- "$1"
+  everywhere "${@:2}" -- "$1"
   report "$1"
 }
 
@@ -284,7 +311,7 @@ has_left() {
   if [[ -z $name || $name != "${leaving:-$name}" || " ${members[*]%%=*} " == *" $name "* ]]; then
     return 1
   elif [[ -n $secure ]]; then
-    [[ ${fact[$1 authority]:-} == "$(cksum <"$tls/ca.pem")" ]]
+    knows_authority "$1"
   else
     grep -qxF -f <(printf '%s\n' "${members[@]%% *}") <(cut -d ' ' -f 1 <<<"${fact[$1 members]:-}")
   fi
@@ -293,12 +320,85 @@ has_left() {
 renew() {
   survey
   plan
-  if [[ -z $secure ]]; then problem "the cluster does not use TLS (expected: certificates to renew)"; fi
+  if [[ -z $secure ]]; then
+    problem "the cluster does not use TLS (expected: certificates to renew)"
+  elif [[ $renewal == certificates ]] && is_replacing; then
+    problem "the authority is being replaced (expected: first the end of that); run: hosts.sh renew --drop-old $(all_hosts)"
+  elif [[ $renewal == drop-old && -z $replaced ]]; then
+    problem "$tls has no authority that was replaced (expected: one, after hosts.sh renew --authority $(all_hosts))"
+  elif [[ $renewal == drop-old && -z $at_once ]]; then
+    require_enough_hosts
+  fi
   stop_at_problems
+  case $renewal in
+    certificates) renew_certificates ;;
+    authority) add_authority ;;
+    drop-old) drop_authority ;;
+  esac
+  report_absent
+}
+
+renew_certificates() {
+  issue_certificates
   muster_tls renew
   input=certificates_of everywhere install_certificates -- "${hosts[@]}"
   say "the certificates of ${#hosts[@]} hosts are renewed"
-  report_absent
+}
+
+# Makes the nodes trust another authority, too. They keep their certificates until "renew --drop-old", because clients
+# accept the new ones only with the new ca.pem.
+add_authority() {
+  if [[ -z $trusted ]]; then replace_folder; fi
+  muster_tls renew --authority
+  issue_certificates
+  trust_authorities
+  say "the nodes trust a new authority besides the old one. Copy ca.pem and the new certificates from $tls to all clients." \
+    "Then run: hosts.sh renew --drop-old $(all_hosts)"
+}
+
+# Makes the nodes trust the authorities in the folder.
+trust_authorities() {
+  input=authorities everywhere install_certificates -- "${hosts[@]}"
+  await_new_files
+}
+
+# Nodes read their certificates again for the first connection after 5 s.
+await_new_files() { sleep 6; }
+
+# Creates a folder in place of the lost one, with another authority. The nodes still have certificates of the old one.
+replace_folder() {
+  local folder=$tls tls=$tls.new host line
+  rm -rf -- "$tls"
+  issue_certificates
+  for line in $(for host in "${hosts[@]}"; do echo "${fact[$host authorities]:-}"; done | sort -u); do
+    printf '%s\n' '-----BEGIN CERTIFICATE-----' "$(fold -w 64 <<<"$line")" '-----END CERTIFICATE-----'
+  done >"$tls/ca.pem.old"
+  cat -- "$tls/ca.pem.old" >>"$tls/ca.pem"
+  mv -T -- "$tls" "$folder"
+  say "$folder is new. Certificates of clients are lost with the old folder; to issue others, run: muster tls add NAME"
+}
+
+# Gives the nodes certificates of the new authority, makes them trust only that one, and ends all connections with older
+# certificates.
+drop_authority() {
+  install_release
+  issue_certificates
+  input=certificates_of everywhere install_certificates -- "${hosts[@]}"
+  await_new_files
+  await_all
+  if is_replacing; then
+    muster_tls renew --drop-old
+    trust_authorities
+  fi
+  if [[ -n $at_once ]]; then
+    everywhere restart_node -- "${hosts[@]}"
+    await_all
+  else
+    restart_in_turn restart_node -- "${hosts[@]}"
+  fi
+  # Hosts that did not answer still have certificates of the old authority, by which this script recognizes them.
+  if ((${#absent[@]} == 0)); then rm -f -- "$tls/ca.pem.old"; fi
+  say "the nodes trust only the new authority. Copy $tls/ca.pem to all clients"
 }
 
 down() {

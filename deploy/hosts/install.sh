@@ -15,25 +15,35 @@ find_distribution() {
   [[ -n $distribution ]] ||
     fail "there is no distribution in $here/target; run: (cd '${here%/*}' && ./mvnw -Dquick -DskipTests package)"
   release=${distribution##*/}
+  if [[ $release != muster-* ]]; then # The folder of a package.
+    release=$(basename -- "$distribution"/lib/registry-server-[0-9]*.jar .jar)
+    release=muster-${release#registry-server-}
+  fi
   build=$(cat "$distribution"/lib/registry-* | cksum)
 }
 
+# Prints the distribution for a host that does not have it. The user muster has to read it, whatever the umask here was.
 pack() {
-  if [[ -z ${fact[$1 build]:-} ]]; then tar -c -C "$distribution" .; fi
+  if [[ -z ${fact[$1 build]:-}${fact[$1 packaged]:-} ]]; then tar -c --mode=a+rX -C "$distribution" .; fi
 }
 
 # Validates all hosts and installs the files there. Starts nothing.
 prepare() {
-  local host
   survey
   plan
   stop_at_problems
-  input=pack together install_distribution -- "${hosts[@]}"
-  for host in "${failed[@]}"; do problem "$host: $release cannot be installed: $(errors_of "$host")"; done
-  stop_at_problems
+  install_release
   test_ports
   stop_at_problems
   if [[ -n $secure ]]; then install_missing_certificates; fi
+}
+
+# Installs the release beside the one that a host uses.
+install_release() {
+  local host
+  input=pack together install_distribution -- "${hosts[@]}"
+  for host in "${failed[@]}"; do problem "$host: $release cannot be installed: $(errors_of "$host")"; done
+  stop_at_problems
 }
 
 # Creates the certificate authority if there is none, and the certificates that are missing.
@@ -41,7 +51,6 @@ issue_certificates() {
   local host name place missing=() nodes=()
   for host in "${hosts[@]}"; do
     place=$(host_of "${endpoint[$host]}")
-    if [[ $place == *_* ]]; then place=${fact[$host address]}; fi # Certificates allow no such names.
     name=${node[$host]}=$place+${fact[$host address]}
     nodes+=("$name")
     if [[ -n $restoring && -e $tls/ca.pem ]]; then remove_certificate_of_another "$host"; fi
@@ -53,7 +62,7 @@ issue_certificates() {
   if ! [[ -e $tls/ca.pem ]]; then
     muster_tls init --nodes "$(printf '%s\n' "${nodes[@]}" | paste -s -d ,)"
     missing=(keeper)
-    say "$tls has the certificate authority and the certificate of the operator: keep it in a safe place"
+    say "${tls%.new} has the certificate authority and the certificate of the operator: keep it in a safe place"
   fi
   if ((${#missing[@]} > 0)); then muster_tls add "${missing[@]}"; fi
 }
@@ -80,16 +89,23 @@ install_missing_certificates() {
   for host in "${hosts[@]}"; do
     if [[ -z ${fact[$host node]:-} ]]; then new+=("$host"); fi
   done
-  issue_certificates
-  if ((${#new[@]} > 0)); then input=certificates_of everywhere install_certificates -- "${new[@]}"; fi
+  if ((${#new[@]} > 0)); then
+    issue_certificates
+    input=certificates_of everywhere install_certificates -- "${new[@]}"
+  fi
 }
 
-# Print archives with the certificates for a host, and with that of the operator.
+# Print archives: the certificates for a host, only those of the authorities, and the one that this script uses.
 certificates_of() {
   tar -c -C "$tls" ca.pem "${node[$1]}.pem" "${node[$1]}-key.pem" keeper.pem keeper-key.pem
 }
+authorities() { tar -c -C "$tls" ca.pem; }
 operator() {
-  if [[ -n $secure ]]; then tar -c -C "$tls" operator.pem operator-key.pem; fi
+  local name
+  if [[ -n $secure ]]; then
+    name=$(own_certificate)
+    tar -c -C "$tls" "$name.pem" "$name-key.pem"
+  fi
 }
 
 # Writes the settings of these hosts.
@@ -104,7 +120,9 @@ report() {
   for host in "$@"; do sed "s/^/$host: /" "$work/$host.out"; done
 }
 
+# Print the endpoints of the Raft port and of the HTTP port of a node. usage: raft_port CLIENT_ENDPOINT
 raft_port() { echo "${1%:*}:$((${1##*:} + 1))"; }
+http_port() { echo "${1%:*}:$((${1##*:} + 2))"; }
 
 # Tests that each host can connect to both ports of each host. On hosts without a running node, a program listens during
 # the test.
@@ -139,6 +157,23 @@ test_ports() {
   done
   exec 7>&-
   wait
+}
+
+# Warns about HTTP ports that some host cannot reach. The cluster does not need them.
+test_http_ports() {
+  local host target targets=() from
+  for host in "${hosts[@]}"; do
+    if [[ -z ${fact[$host http]:-} ]]; then targets+=("$(http_port "${endpoint[$host]}")"); fi
+  done
+  if ((${#targets[@]} == 0)); then return; fi
+  together reach "${targets[@]}" -- "${hosts[@]}"
+  for target in "${targets[@]}"; do
+    from=$(for host in "${hosts[@]}"; do if grep -qF "$target " "$work/$host.out"; then echo "$host"; fi; done)
+    if [[ -n $from ]]; then
+      say "$target cannot be reached from ${from//$'\n'/ } (expected: from all hosts, for metrics and the web console);" \
+        "check the firewalls, and the log of that node"
+    fi
+  done
 }
 
 # Waits until the program on a host listens. Fails when it ends, or takes too long.

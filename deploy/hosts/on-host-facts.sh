@@ -21,13 +21,20 @@ survey() {
     echo "uses $name"
     [[ -n $name ]] || echo "problem $home is no installation of Muster (expected: one, or nothing); rename it"
   fi
-  if [[ -e /opt/$release ]]; then echo "build $(cat "/opt/$release"/lib/registry-* | cksum)"; fi
+  if [[ -n $packaged ]]; then
+    echo "packaged yes"
+  elif [[ -e /opt/$release ]]; then
+    echo "build $(cat "/opt/$release"/lib/registry-* | cksum)"
+  fi
   if [[ -r $settings ]]; then
     name=$(node_name)
-    [[ -n $name && -n $(peers) ]] || echo "problem $settings has no lines \"node\" and \"peers\" (expected: both)"
+    [[ -n $name && -n $(peers "$settings") ]] || echo "problem $settings has no lines \"node\" and \"peers\" (expected: both)"
     echo "node $name"
     if grep -qF "$tls/ca.pem" "$settings"; then echo "tls yes"; fi
-    peers | sed 's/^/member /'
+    if grep -qE '^http: *"?off' "$settings"; then echo "http off"; fi
+    peers "$settings" | sed 's/^/member /'
+    # The settings before their last change.
+    if [[ -r $settings.old ]]; then peers "$settings.old" | sed 's/^/former /'; fi
   else
     require_space /opt 256
     require_space /var/lib/muster 1024
@@ -37,7 +44,7 @@ survey() {
   elif [[ -n $(ls -A -I lost+found /var/lib/muster 2>/dev/null) ]]; then
     echo "data /var/lib/muster"
   fi
-  if [[ -e $tls/ca.pem ]]; then echo "authority $(cksum <"$tls/ca.pem")"; fi
+  if [[ -e $tls/ca.pem ]]; then certificates_in "$tls/ca.pem" | sed 's/^/authority /'; fi
   echo "state $(node_state)"
 }
 
@@ -63,11 +70,11 @@ client_port() {
   name=$(node_name)
   while read -r member _; do
     if [[ ${member%%=*} == "$name" ]]; then port=${member##*:}; fi
-  done < <(peers)
+  done < <(peers "$settings")
   echo "$port"
 }
 
-# Prints the members in "peers" of the settings, one "NODE=HOST:PORT NAME" per line. NAME is the name of the host for
+# Prints the members in "peers" of a settings file, one "NODE=HOST:PORT NAME" per line. NAME is the name of the host for
 # ssh. The settings contain it in the comment after the member.
 peers() {
   local line inside='' name pattern="([a-z0-9._-]+=(\\[[^]]*]:[0-9]+|[^],\"' ]+))(.*)"
@@ -83,7 +90,7 @@ peers() {
       echo "${BASH_REMATCH[1]} $name"
       line=${BASH_REMATCH[3]}
     done
-  done <"$settings"
+  done <"$1"
 }
 
 # Prints the state of the node: "none", "starting" while one of its ports is closed, or "listening". Reads it from

@@ -30,7 +30,7 @@ write_settings() {
     # Somebody else may have restored a backup there. The folder may be the root of a disk.
     find /var/lib/muster -mindepth 1 -maxdepth 1 ! -name lost+found -exec chown -R muster:muster {} +
     new_settings "$@" | put 0644 "$settings"
-  elif [[ $(peers) != "$(printf '%s\n' "${@:2}")" ]]; then
+  elif [[ $(peers "$settings") != "$(printf '%s\n' "${@:2}")" ]]; then
     with_peers "${@:2}" | put 0644 "$settings"
   fi
 }
@@ -42,9 +42,7 @@ write_units() {
 PATH=\$PATH:$home/bin
 if [ -r $tls/environment ]; then set -a; . $tls/environment; set +a; fi
 TEXT
-  if has_systemd; then
-    put 0644 /etc/systemd/system/muster-keeper.service <"$programs/systemd/muster-keeper.service"
-  else
+  if ! has_systemd; then
     put 0755 /etc/muster/start-keeper <<TEXT
 #!/bin/sh
 # Starts the keeper in the background. Configure the host to call this at boot.
@@ -52,6 +50,10 @@ cd /
 if [ -e $tls/environment ]; then set -a; . $tls/environment; fi
 exec runuser -u muster -- $home/bin/muster keeper run --daemon
 TEXT
+  elif [[ -n $packaged ]]; then
+    rm -f /etc/systemd/system/muster-keeper.service # From before the package was installed.
+  else
+    put 0644 /etc/systemd/system/muster-keeper.service <"$programs/systemd/muster-keeper.service"
   fi
 }
 

@@ -13,6 +13,9 @@ home=/opt/muster
 # Commands that install none use what is there.
 programs=${release:+/opt/$release}
 programs=${programs:-$home}
+# Where a package has installed the programs, the user, the folders and the units, hosts.sh changes none of them.
+packaged=''
+if [[ -e /usr/lib/systemd/system/muster-keeper.service ]]; then packaged=yes programs=$home; fi
 settings=/etc/muster/muster.yaml
 manifests=/etc/muster/keeper
 # The manifest that runs the node. Who has installed it by hand may have chosen the name.
@@ -33,15 +36,16 @@ as_muster() (
   exec runuser -u muster -- "$programs/bin/muster" "$@"
 )
 
-# Makes later commands use the certificate of the operator, which is an archive on standard input. This host has it only
-# until the current call ends.
+# Makes later commands use the certificate of the person who runs hosts.sh, which is an archive on standard input. This
+# host has it only until the current call ends.
 become_operator() {
   if ! [[ -e $tls/environment ]]; then return; fi
   operator=$(mktemp -d -p /run)
   trap 'rm -rf -- "$operator"' EXIT
   tar -x --no-same-owner -C "$operator"
   chown -R muster "$operator"
-  export MUSTER_CACERT=$tls/ca.pem MUSTER_CERT=$operator/operator.pem MUSTER_KEY=$operator/operator-key.pem
+  MUSTER_KEY=$(echo "$operator"/*-key.pem)
+  export MUSTER_CACERT=$tls/ca.pem MUSTER_CERT=${MUSTER_KEY%-key.pem}.pem MUSTER_KEY
 }
 
 has_systemd() { [[ -d /run/systemd/system ]]; }
@@ -61,6 +65,10 @@ await() {
 # can run. Does not change which release is in use: "use" does that.
 install_distribution() {
   local folder=/opt/$release
+  if [[ -n $packaged ]]; then
+    as_muster version >/dev/null
+    return
+  fi
   if ! [[ -e $folder ]]; then
     rm -rf -- "/opt/.$release.new"
     mkdir -- "/opt/.$release.new"
@@ -80,6 +88,7 @@ install_distribution() {
 # programs may still run.
 use() {
   local former
+  if [[ -n $packaged ]]; then return; fi
   ln -sfn -- "$release" "$home.new"
   if [[ -d $home && ! -L $home ]]; then
     former=/opt/$(installed_release)
@@ -112,8 +121,9 @@ restore_backup() {
   as_muster backup restore "$backup" --data /var/lib/muster
 }
 
-# Installs the certificates of the authority, the node and the keeper from the archive on standard input. Replaces older
-# ones: running processes use the new ones for new connections. Only root can change them, and only muster can read them.
+# Installs the certificates in the archive on standard input: those of the authorities, the node and the keeper, or only
+# some of them. Replaces older ones: running processes use the new ones for new connections. Only root can change them, and
+# only muster can read them.
 install_certificates() {
   rm -rf -- "$tls.new"
   mkdir -m 0700 -- "$tls.new"
@@ -180,7 +190,7 @@ start_keeper() {
     if keeper_runs; then end_keeper; fi
     /etc/muster/start-keeper >/dev/null 2>&1
   fi
-  await 180 keeper_runs || { echo "the keeper takes no orders after 180 s; see its log" >&2; return 1; }
+  await 180 keeper_runs || { echo "the keeper accepts no commands after 180 s; see its log" >&2; return 1; }
   echo "the keeper is started"
 }
 
@@ -191,7 +201,6 @@ start_keeper() {
 # the restart by itself: the node also starts again if the connection to this host breaks, or the host reboots.
 # usage: restart always|unless-listening NODE MEMBER...
 restart() {
-  local pid
   write_settings "${@:2}"
   write_units
   use
@@ -201,6 +210,16 @@ restart() {
     return
   fi
   if runs_without_keeper; then systemctl disable --quiet --now muster-server; fi
+  restart_node
+}
+
+# Restarts the node with the release and the settings that this host has.
+restart_node() {
+  local pid
+  if runs_without_keeper; then
+    systemctl restart muster-server
+    return
+  fi
   pid=$(node_pid)
   as_muster keeper restart --no-wait "$unit" >/dev/null
   if [[ -n $pid ]]; then

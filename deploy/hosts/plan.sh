@@ -18,6 +18,9 @@ declare -A moved
 absent=()
 # Whether the nodes use TLS.
 secure=''
+# The certificates of the authorities in the folder $tls: those that are trusted, and those that "renew --authority" has
+# replaced. They are trusted, too, until "renew --drop-old".
+trusted='' replaced=''
 # Whether the nodes start with a backup.
 restoring=''
 # For commands that change the members: the host that leaves, its node, and the host that comes.
@@ -37,6 +40,9 @@ stop_at_problems() {
 }
 
 name_of() { echo "${1##*@}"; }
+
+# Prints the hosts of the cluster, also those that do not answer.
+all_hosts() { printf '%s\n' "${hosts[@]}" "${absent[@]}" | grep -vxF -- "$new" | paste -s -d ' '; }
 
 # Prints an endpoint without its port.
 host_of() {
@@ -70,6 +76,8 @@ read_facts() {
     case $key in
       problem) problem "$1: $value" ;;
       member) fact[$1 members]+=$value$'\n' ;;
+      former) fact[$1 former]+=$value$'\n' ;;
+      authority) fact[$1 authorities]+=$value$'\n' ;;
       *) fact[$1 $key]=$value ;;
     esac
   done <"$work/$1.out"
@@ -187,7 +195,7 @@ member_on() {
 known_without() { grep -vxF -- "$1" <<<"$known" || true; }
 
 # Removes the member on $lost from known, and sets leaving to its node. An interrupted run may have changed "peers" on
-# some hosts only. If no host has that member any more, leaving stays empty.
+# some hosts only, or on all: then leaving stays empty.
 take_out() {
   local host line
   for host in "${hosts[@]}"; do
@@ -198,10 +206,19 @@ take_out() {
       return
     fi
   done
-  if [[ -z $new ]] || ! member_on "$new" >/dev/null; then
+  if [[ -n $new ]] && ! member_on "$new" >/dev/null || ! was_member "$lost"; then
     problem "$lost is not a host of the cluster (expected: one in \"peers\": $(known_hosts))"
     stop_at_problems
   fi
+}
+
+# Whether the cluster had a member on a host before the last change of "peers".
+was_member() {
+  local host
+  for host in "${hosts[@]}"; do
+    if known=${fact[$host former]:-} member_on "$1" >/dev/null; then return; fi
+  done
+  return 1
 }
 
 # Adds a member on $new to known, unless an interrupted run has done that. usage: put_in NAME, for a new node
@@ -269,15 +286,19 @@ plan_restore() {
 
 # A host that does not answer is left out if it belongs to a cluster that exists.
 plan_absent() {
-  local host unknown=''
+  local host reason unknown=''
   for host in "${absent[@]}"; do
+    reason=$(errors_of "$host")
+    if [[ $reason == *'Host key verification failed'* ]]; then
+      reason+="; to accept the key of this host, connect once by hand: ssh $host"
+    fi
     if [[ -n $known ]] && member_on "$host" >/dev/null; then
       find_member "$host"
-      say "$host does not answer and is left out: $(errors_of "$host")"
+      say "$host does not answer and is left out: $reason"
     else
       unknown=yes
-      problem "$host: ssh cannot run commands as root there: $(errors_of "$host") (expected: a key, bash, and the" \
-        "user root or sudo without a password)"
+      problem "$host: ssh cannot run commands as root there: $reason (expected: a key, bash, and the user root or sudo" \
+        "without a password)"
     fi
   done
   if [[ -n $unknown ]]; then stop_at_problems; fi
@@ -341,34 +362,92 @@ has_data() {
 
 # Decides whether the nodes use TLS. Nodes that exist stay as they are.
 plan_security() {
-  local host installed='' authority=''
+  local host installed='' fresh=''
   secure=yes
   if [[ -n $insecure ]]; then secure=''; fi
   for host in "${hosts[@]}"; do
-    if [[ -n ${fact[$host node]:-} ]]; then installed=yes secure=${fact[$host tls]:-}; fi
+    if [[ -n ${fact[$host node]:-} ]]; then installed=yes secure=${fact[$host tls]:-}; else fresh=yes; fi
   done
-  if [[ -e $tls/ca.pem ]]; then authority=$(cksum <"$tls/ca.pem"); fi
-  if [[ -n $secure && -n $installed && -z $authority ]]; then
-    problem "$tls has no ca.pem (expected: the folder that \"hosts.sh up\" created for this cluster); name it with --tls"
+  if [[ -z $secure ]]; then
+    require_plaintext
     return
   fi
-  if [[ -n $secure && -z $installed && -n $authority ]]; then require_own_folder; fi
+  if [[ -n $insecure ]]; then problem "the cluster uses TLS (expected: no --insecure)"; fi
+  if [[ -e $tls/ca.pem ]]; then trusted=$(certificates_in "$tls/ca.pem"); fi
+  if [[ -e $tls/ca.pem.old ]]; then replaced=$(certificates_in "$tls/ca.pem.old"); fi
+  if [[ -n $installed ]]; then
+    require_folder "${fresh:-${renewal:+yes}}"
+  elif [[ -n $trusted ]]; then
+    require_own_folder
+  fi
+}
+
+require_plaintext() {
+  local host
   for host in "${hosts[@]}"; do
-    if [[ -n $secure ]]; then
-      if [[ -n ${fact[$host node]:-} && ${fact[$host authority]:-} != "$authority" ]]; then
-        problem "$host: /etc/muster/tls has no certificates of the authority in $tls (expected: the folder that" \
-          "\"hosts.sh up\" created for this cluster); name it with --tls"
-      fi
-    elif [[ -z ${fact[$host node]:-} && -z $insecure ]]; then
+    if [[ -z ${fact[$host node]:-} && -z $insecure ]]; then
       problem "$host: the cluster does not use TLS: whoever reaches port $port or $((port + 1)) can read and change" \
         "the registry (expected: --insecure, which says that you trust the network)"
-    elif [[ -z ${fact[$host node]:-} && -n ${fact[$host authority]:-} ]]; then
+    elif [[ -z ${fact[$host node]:-} && -n ${fact[$host authorities]:-} ]]; then
       problem "$host: /etc/muster/tls has certificates (expected: none with --insecure); remove that folder"
     fi
   done
-  if [[ -n $secure && -n $insecure ]]; then
-    problem "the cluster uses TLS (expected: no --insecure)"
+}
+
+# Tests that the folder belongs to the cluster. With an argument, it also has to contain the key of the authority, which
+# issues certificates. "renew --authority" replaces a folder that is lost.
+require_folder() {
+  local host expected='(expected: the folder that "hosts.sh up" created for this cluster)'
+  if [[ -z $trusted ]]; then
+    if [[ $renewal != authority ]]; then
+      problem "$tls has no ca.pem $expected; name it with --tls. If it is lost, run: hosts.sh renew --authority" \
+        "$(all_hosts)"
+    elif [[ -n $(ls -A "$tls" 2>/dev/null) ]]; then
+      problem "$tls has no ca.pem $expected; if that folder is lost, name an empty one"
+    fi
+    return
   fi
+  for host in "${hosts[@]}"; do
+    if [[ -z ${fact[$host node]:-} ]]; then
+      continue
+    elif ! knows_authority "$host"; then
+      problem "$host: /etc/muster/tls has no certificates of the authority in $tls $expected; name it with --tls"
+    elif [[ $command != renew && -e $tls/ca-key.pem && ${fact[$host authorities]%$'\n'} != "$trusted" ]]; then
+      problem "$host trusts other authorities than those in $tls (expected: the same); run: hosts.sh renew" \
+        "$(next_renewal)$(all_hosts)"
+    fi
+  done
+  if [[ -n $1 && ! -e $tls/ca-key.pem && $renewal != authority ]]; then
+    problem "$tls has no ca-key.pem, which issues certificates $expected; if it is lost, run: hosts.sh renew" \
+      "--authority $(all_hosts)"
+  elif [[ -z $(own_certificate) ]]; then
+    problem "$tls has no certificate with which this script can use the cluster (expected: operator.pem and" \
+      "operator-key.pem, or those of a person)"
+  fi
+}
+
+# Whether a host trusts an authority of the folder, or one that has been replaced.
+knows_authority() { grep -qxF -f <(printf '%s\n' "$trusted" "$replaced" | sed '/^$/d') <<<"${fact[$1 authorities]:-}"; }
+
+# Whether "renew --authority" has run, and "renew --drop-old" has not.
+is_replacing() { [[ -n $replaced ]] && grep -qxF -f <(echo "$replaced") <<<"$trusted"; }
+
+# Prints the option of "renew" that brings all hosts to the state of the folder.
+next_renewal() {
+  if is_replacing; then echo '--authority '; elif [[ -n $replaced ]]; then echo '--drop-old '; fi
+}
+
+# Prints the name of the certificate with which this script uses the cluster: "operator", or that of the person who has
+# the folder.
+own_certificate() {
+  local key
+  for key in "$tls"/operator-key.pem "$tls"/*-key.pem; do
+    if [[ -e $key && $key != "$tls"/ca-key.pem ]]; then
+      key=${key##*/}
+      echo "${key%-key.pem}"
+      return
+    fi
+  done
 }
 
 # A new cluster may use a folder that an interrupted run has created, or that belonged to the cluster of its backup.

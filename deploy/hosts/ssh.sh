@@ -15,7 +15,7 @@ on() {
   # shellcheck disable=SC2016 # The shell of the host expands them.
   ssh "${ssh_options[@]}" -o BatchMode=yes -o ConnectTimeout=30 -o ServerAliveInterval=10 -- "$host" 'exec sh -c '\''
     if [ "$(id -u)" = 0 ]; then exec bash -s -- $SSH_CONNECTION; else exec sudo -n bash -s -- $SSH_CONNECTION; fi'\' \
-    < <(printf 'release=%q\n' "$release"; cat -- "$here"/hosts/on-host*.sh; printf '%q ' "$@"; echo '; exit'; cat)
+    < <(printf 'release=%q\n' "$release"; cat -- "$here"/hosts/pem.sh "$here"/hosts/on-host*.sh; printf '%q ' "$@"; echo '; exit'; cat)
 }
 
 # Runs a function on several hosts at the same time. The argument %node stands for the node of the host. The function

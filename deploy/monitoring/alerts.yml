@@ -112,7 +112,43 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} has no recent backup."
-          description: Look at the output of the job that runs 'muster backup save', or set one up.
+          description: >-
+            'muster status' shows the regular backups and their problems. If it shows none, 'muster backup schedule' sets them up.
+
+      - alert: MusterBackupFails
+        expr: max by (job) (muster_backups{state="failing"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has a problem with its regular backups."
+          description: >-
+            'muster status' names the host, the folder and the problem, and when the last good backup was saved. Correct the cause:
+            the next attempt follows within 10 minutes. Until then, no old backup is deleted.
+
+      # A folder is known for a week after its process has ended.
+      - alert: MusterBackupLost
+        expr: >-
+          max by (job) (sum by (job, instance) (muster_backups))
+          < max by (job) (max_over_time(sum by (job, instance) (muster_backups)[1w:10m]))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has lost a process that saves regular backups, {{ $value }} are left."
+          description: >-
+            Nobody saves backups to a folder any more. 'muster events ls --namespace muster --service backup' names the host. On
+            its host, 'muster keeper ps' and 'muster keeper logs backup' show why. If the backups were moved or given up, silence this
+            alert for a week.
+
+      # A keeper is known for a week after it was lost.
+      - alert: MusterKeeperLost
+        expr: max by (job) (muster_keepers) < max by (job) (max_over_time(muster_keepers[1w]))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has lost the keeper of a host, {{ $value }} keepers are left."
+          description: >-
+            'muster events ls --type keeper-lost' names the host. Its processes may still run, but they are not listed, and nothing
+            restarts them. Start the keeper there. If the host was removed, silence this alert for a week.
 
       # Compares with the value 10 minutes ago. If no node was reached then, with the last one before.
       - alert: MusterInstancesDropped
@@ -124,3 +160,15 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has lost more than 30 % of its instances within 10 minutes, {{ $value }} are left."
           description: "'muster events ls --since 10m' shows why."
+
+      # For the job "services" in prometheus.yml.
+      - alert: MusterServiceGone
+        expr: >-
+          group by (job, namespace, service) (last_over_time(up{job="services"}[1d]))
+          unless group by (job, namespace, service) (up{job="services"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.service }} has no instance in the registry any more."
+          description: >-
+            'muster explain {{ $labels.service }}' shows why. If the service was removed, silence this alert for a day.

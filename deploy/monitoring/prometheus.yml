@@ -29,6 +29,7 @@ scrape_configs:
       - url: http://10.0.0.1:7442/v1/prometheus/services
       - url: http://10.0.0.2:7442/v1/prometheus/services
     relabel_configs:
+      - {source_labels: [__meta_muster_namespace], target_label: namespace}
       - {source_labels: [__meta_muster_service], target_label: service}
 
 rule_files: [alerts.yml]

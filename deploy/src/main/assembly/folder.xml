@@ -32,6 +32,14 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>../proto/src/main/proto</directory>
+      <includes>
+        <include>muster/v1/*.proto</include>
+      </includes>
+      <outputDirectory>api</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>monitoring</directory>
       <outputDirectory>monitoring</outputDirectory>
       <fileMode>0644</fileMode>
@@ -42,7 +50,17 @@
       <source>../LICENSE</source>
     </file>
     <file>
+      <source>target/openapi.json</source>
+      <outputDirectory>api</outputDirectory>
+    </file>
+    <file>
       <source>../docs/OPERATING.md</source>
+    </file>
+    <file>
+      <source>../docs/LANGUAGES.md</source>
+    </file>
+    <file>
+      <source>../docs/MIGRATING.md</source>
     </file>
     <file>
       <source>../docs/KEEPER.md</source>
@@ -58,6 +76,9 @@
     </file>
     <file>
       <source>../docs/SECURITY.md</source>
+    </file>
+    <file>
+      <source>../docs/PACKAGES.md</source>
     </file>
     <file>
       <source>target/sbom.json</source>

@@ -28,7 +28,8 @@ run() {
 
 cgroup_of() { echo "$rack/cgroup/rack-$(readlink /proc/1/ns/pid | tr -dc 0-9)-$1"; }
 
-# Starts a host. With "systemd" that is its first process, else a shell, which starts the keeper like a script for boot.
+# Starts a host. With "systemd" that is its first process, with "container" that of the image or another command, else a shell,
+# which starts the keeper like a script for boot. usage: power_on HOST systemd|shell|container [COMMAND...]
 power_on() {
   local host=$1 init=$2 cgroup
   mkdir -p "$rack/$host/"{disk,work,root}
@@ -37,21 +38,29 @@ power_on() {
   (
     if [[ $init == systemd ]]; then echo "$BASHPID" >"$cgroup/cgroup.procs"; fi
     exec setsid unshare --mount --uts --ipc --net --pid --cgroup --fork \
-      "$0" boot "$rack" "$host" "$init" >>"$rack/$host/console" 2>&1 </dev/null
+      "$0" boot "$rack" "$host" "$init" "${@:3}" >>"$rack/$host/console" 2>&1 </dev/null
   ) &
   until pgrep --parent $! >"$rack/$host/pid"; do sleep 0.05; done
 }
 
-# Kills all processes of a host at once. Its network interface is gone with it.
+# Kills all processes of a host at once, or sends another signal to the first one and waits for its end. The network
+# interface is gone with the host.
 cut_power() {
-  local pid cgroup
+  local pid
   pid=$(<"$rack/$1/pid")
   rm "$rack/$1/pid"
-  kill -9 "$pid"
+  kill "-${2:-9}" "$pid" 2>/dev/null || true # A container may have ended.
   while kill -0 "$pid" 2>/dev/null; do sleep 0.05; done
+  remove_traces "$1"
+}
+
+# Removes what the system keeps of a host without processes.
+remove_traces() {
+  local cgroup
   ip link delete "$1" 2>/dev/null || true
-  cgroup=$(cgroup_of "$1")
-  if [[ -d $cgroup ]]; then find "$cgroup" -depth -type d -exec rmdir {} +; fi
+  for cgroup in "$(cgroup_of "$1")" "$(memory_of "$1")"; do
+    if [[ -d $cgroup ]]; then find "$cgroup" -depth -type d -exec rmdir {} +; fi
+  done
 }
 
 # Connects a host to the network of the rack under this address, in place of the address that it had. With 10.77.0.1, it
@@ -71,9 +80,103 @@ plug_in() {
   "${inside[@]}" ip link set eth0 up
 }
 
+# ---- containers ------------------------------------------------------------------------------------------------------
+
+# A container has the files of the image in the folder "image" of the rack, and those of the folder "settings" in /etc/muster.
+
+# Unpacks the image of all containers, and writes to the file "start" how their programs run. The names of containers are those
+# of their nodes. usage: load ARCHIVE VARIABLE=VALUE...
+load() {
+  local archive=$1 blobs layer config user
+  mapfile -t blobs < <(tar -xO -f "$archive" ./manifest.json | grep -o 'blobs/sha256/[0-9a-f]*')
+  mkdir "$rack/image" "$rack/settings"
+  for layer in "${blobs[@]:1}"; do tar -xO -f "$archive" "./$layer" | tar -xz --numeric-owner -C "$rack/image"; done
+  mkdir "$rack/image/"{proc,dev,sys,etc/muster}
+  touch "$rack/image/etc/hosts"
+  config=$(tar -xO -f "$archive" "./${blobs[0]}" | tr -d '\n')
+  user=$(grep -o '"User":"[0-9:]*' <<<"$config")
+  cat >"$rack/start" <<TEXT
+if ((\$# == 0)); then set -- $(words_of Entrypoint) $(words_of Cmd); fi
+exec env -i $(words_of Env) $(printf '%q ' "${@:2}") MUSTER_NODE="\$host" \\
+  $(command -v chroot) --userspec=${user#*:\"} "\$root" "\$@"
+TEXT
+}
+
+# Prints a list of the image's configuration as words for the shell.
+words_of() { sed "s/.*\"$1\":\[\([^]]*\)].*/\1/; s/\",\"/\" \"/g" <<<"$config"; }
+
+# Makes all hosts and containers know each other by these names. usage: publish "ADDRESS NAME"...
+publish() {
+  if ! [[ -e $rack/names ]]; then
+    touch "$rack/names"
+    mount --bind "$rack/names" /etc/hosts
+  fi
+  printf '%s\n' '127.0.0.1 localhost' "$@" >"$rack/names"
+}
+
+# The control group that limits the memory of a container, in version 1 or 2 of these.
+memory_of() {
+  local top=/sys/fs/cgroup
+  if [[ -d $top/memory ]]; then top+=/memory; fi
+  echo "$top/rack-$(readlink /proc/1/ns/pid | tr -dc 0-9)-$1"
+}
+
+# Replaces the settings of all containers by the files of a folder, which belong to the user of the image.
+configure() {
+  rm -rf -- "$rack/settings/"*
+  cp -R "$1/." "$rack/settings"
+  chown -R --reference "$rack/image/var/lib/muster" "$rack/settings"
+}
+
+# Runs a command in a container, as "docker exec" does. usage: execute CONTAINER COMMAND...
+execute() { exec nsenter --target "$(<"$rack/$1/pid")" --mount --uts --net --pid "$0" become "$rack" "$@"; }
+
+# Becomes a program of a container, that of the image unless there is another COMMAND. usage: become CONTAINER [COMMAND...]
+become() {
+  local host=$1 root=$rack/$1/root
+  shift
+  # shellcheck source=/dev/null
+  source "$rack/start"
+}
+
+# The first program of a container. Only the data folder can be written.
+contain() {
+  local host=$1 root=$rack/$1/root memory file inside
+  memory=$(memory_of "$host")
+  mkdir -p "$memory"
+  for file in memory.limit_in_bytes memory.max; do
+    if [[ -e $memory/$file ]]; then echo 256M >"$memory/$file"; fi
+  done
+  echo "$BASHPID" >"$memory/cgroup.procs"
+  mount --make-rprivate /
+  chown --reference "$rack/image/var/lib/muster" "$rack/$host/disk"
+  mount --bind "$rack/image" "$root"
+  mount --bind "$rack/$host/disk" "$root/var/lib/muster"
+  mount --bind "$rack/names" "$root/etc/hosts"
+  mount --bind "$rack/settings" "$root/etc/muster"
+  mount -t proc proc "$root/proc"
+  mount -t tmpfs dev "$root/dev"
+  for file in null zero full random urandom; do
+    touch "$root/dev/$file"
+    mount --bind "/dev/$file" "$root/dev/$file"
+  done
+  ln -s /proc/self/fd "$root/dev/fd"
+  mount -t tmpfs sys "$root/sys"
+  inside=$root${memory%/*}
+  mkdir -p "$inside"
+  mount --bind -o ro "$memory" "$inside"
+  mount -o remount,ro,bind "$root"
+  hostname "$host"
+  ip link set lo up
+  become "$host" "${@:2}"
+}
+
+# ---- hosts -----------------------------------------------------------------------------------------------------------
+
 # The first program of a host.
 boot() {
   local host=$1 init=$2 root=$rack/$1/root program file
+  if [[ $init == container ]]; then contain "$host" "${@:3}"; fi
   mount --make-rprivate /
   mount -t overlay "$host" -o "lowerdir=/,upperdir=$rack/$host/disk,workdir=$rack/$host/work" "$root"
   program=$(command -v sshd)

@@ -2,17 +2,12 @@
 package dev.muster.tour;
 
 import dev.muster.client.InstanceKey;
+import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.tls.TlsFiles;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +18,7 @@ import java.util.concurrent.TimeoutException;
  * The main class of {@code muster tour}. The scripts of the distribution call its commands:
  *
  * <ul>
- *   <li>{@code run} registers a service, finds and calls it through another node, and then writes registrations at a
- *       fixed rate. It prints {@code writing} after the first second of acknowledged writes. After the first line of
- *       standard input, it stops writing and prints {@code written}. At the end of the input, it closes its session,
- *       which removes all its registrations.
- *   <li>{@code verify} reads every acknowledged registration of {@code run} from every node, while {@code run} still
- *       holds its session. The exit code is 1 if one is missing or the nodes have different states.
+ *   <li>{@code greet} registers a service, finds it through another node, and calls it.
  *   <li>{@code fall} makes the {@link Demo} crash, and waits until the keeper has restarted it.
  *   <li>{@code train} creates the load for {@code muster archive}, with the nodes {@code n1} and {@code n2}.
  *   <li>{@code listen} listens on the endpoints until the end of input. {@code hosts.sh} tests the network with it
@@ -40,8 +30,7 @@ import java.util.concurrent.TimeoutException;
  *       cluster, is healthy without counting the node {@code --node}, so that this node can be stopped.
  * </ul>
  *
- * <p>{@code run} writes the acknowledged registrations to a file that {@code verify} reads. Messages go to standard
- * error, results to standard output.
+ * <p>Messages go to standard error.
  */
 public final class Tour {
     private static final int OK = 0;
@@ -52,13 +41,7 @@ public final class Tour {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
-    private final List<String> endpoints;
-    private final Path ackFile;
-
-    private Tour(List<String> endpoints, Path folder) throws IOException {
-        this.endpoints = endpoints;
-        this.ackFile = Files.createDirectories(folder).resolve("acked.txt");
-    }
+    private Tour() {}
 
     /** Runs one of the commands. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -70,38 +53,37 @@ public final class Tour {
         for (int i = 1; i + 1 < arguments.size(); i += 2) {
             options.put(arguments.get(i), arguments.get(i + 1));
         }
-        String endpoints = options.get("--endpoints");
-        if (endpoints != null && arguments.get(0).equals("train")) {
-            return train(List.of(endpoints.split(",")));
-        }
-        if (endpoints != null && arguments.get(0).equals("listen")) {
-            return Listener.run(List.of(endpoints.split(",")));
-        }
+        String command = arguments.isEmpty() ? "" : arguments.get(0);
         String members = options.get("--members");
-        if (endpoints != null && members != null && CHECKS.contains(arguments.get(0))) {
-            Duration timeout = Duration.ofSeconds(Long.parseLong(options.getOrDefault("--seconds", "0")));
-            return check(
-                    arguments.get(0), List.of(endpoints.split(",")), List.of(members.split(",")), timeout, options);
-        }
-        String folder = options.get("--dir");
-        if (endpoints == null || folder == null) {
+        if (!options.containsKey("--endpoints") || (CHECKS.contains(command) && members == null)) {
             return usage();
         }
-        Tour tour = new Tour(List.of(endpoints.split(",")), Path.of(folder));
-        return switch (arguments.get(0)) {
-            case "run" -> tour.registerAndWrite(Integer.parseInt(options.getOrDefault("--per-second", "500")));
-            case "fall" -> tour.crashDemo();
-            case "verify" -> tour.verify(Long.parseLong(options.getOrDefault("--killed-at", "0")));
-            default -> usage();
+        List<String> endpoints = List.of(options.get("--endpoints").split(","));
+        return switch (command) {
+            case "greet" -> greet(endpoints);
+            case "fall" -> crashDemo(endpoints);
+            case "train" -> train(endpoints);
+            case "listen" -> Listener.run(endpoints);
+            default ->
+                members == null || !CHECKS.contains(command)
+                        ? usage()
+                        : check(command, endpoints, List.of(members.split(",")), options);
         };
     }
 
     private static int usage() {
-        System.err.println(
-                "usage: muster tour run|verify|fall|train|listen|await|check|spare --endpoints HOST:PORT,... [--dir DIR]"
-                        + " [--per-second WRITES] [--killed-at MILLIS] [--members NODE,...] [--node NODE]"
-                        + " [--seconds SECONDS]");
+        System.err.println("usage: muster tour greet|fall|train|listen|await|check|spare --endpoints HOST:PORT,..."
+                + " [--members NODE,...] [--node NODE] [--seconds SECONDS]");
         return INVALID;
+    }
+
+    private static int greet(List<String> endpoints) throws IOException, InterruptedException {
+        try (MusterClient client = connect("tour", endpoints);
+                Greeter greeter = Greeter.start()) {
+            greeter.register(client);
+            greeter.findAndCallThrough(endpoints.get(endpoints.size() > 1 ? 1 : 0));
+        }
+        return OK;
     }
 
     private static int train(List<String> endpoints) throws InterruptedException {
@@ -111,9 +93,9 @@ public final class Tour {
         return OK;
     }
 
-    private static int check(
-            String command, List<String> endpoints, List<String> members, Duration timeout, Map<String, String> options)
+    private static int check(String command, List<String> endpoints, List<String> members, Map<String, String> options)
             throws InterruptedException {
+        Duration timeout = Duration.ofSeconds(Long.parseLong(options.getOrDefault("--seconds", "0")));
         try (MusterClient client = connect("tour-" + command, endpoints)) {
             ClusterCheck cluster = new ClusterCheck(client.cluster()::status, members);
             boolean passed = switch (command) {
@@ -130,78 +112,27 @@ public final class Tour {
         ServiceInstance instance = ServiceInstance.of(
                         "muster-check", "check-" + ProcessHandle.current().pid())
                 .endpoint("tcp", "localhost", 1);
-        ReadBack readBack;
+        List<String> missing;
         try (Registration registration = client.register(instance)) {
             InstanceKey key = registration.instance().key();
-            readBack = readBack(List.of(new Ack(0, 0, key.service(), key.id())), endpoints);
+            missing = endpoints.stream().filter(node -> !isListed(key, node)).toList();
         }
-        readBack.lost()
-                .forEach((name, nodes) -> System.err.println(
-                        name + " was just registered and is not listed by " + String.join(", ", nodes)));
-        return readBack.lost().isEmpty();
+        if (!missing.isEmpty()) {
+            System.err.println(
+                    instance.id() + " was just registered and is not listed by " + String.join(", ", missing));
+        }
+        return missing.isEmpty();
     }
 
-    /** Reads the acknowledged registrations from each node. */
-    private static ReadBack readBack(List<Ack> acks, List<String> endpoints) {
-        ReadBack readBack = new ReadBack(acks);
-        for (String endpoint : endpoints) {
-            try (MusterClient client = connect("tour-verify", List.of(endpoint))) {
-                readBack.readFrom(endpoint, client);
-            }
+    private static boolean isListed(InstanceKey key, String node) {
+        try (MusterClient client = connect("tour-check", List.of(node))) {
+            return !client.lookup(LookupQuery.of(key.service()).id(key.id()).withNotServing())
+                    .instances()
+                    .isEmpty();
         }
-        return readBack;
     }
 
-    private int registerAndWrite(int perSecond) throws IOException, InterruptedException {
-        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        try (MusterClient client = connect("tour", endpoints);
-                Greeter greeter = Greeter.start()) {
-            greeter.register(client);
-            greeter.findAndCallThrough(endpoints.get(endpoints.size() > 1 ? 1 : 0));
-            try (AckLog log = AckLog.create(ackFile, Clock.systemUTC());
-                    Load load = new Load(client, log, perSecond)) {
-                load.awaitFirstSecond();
-                System.out.println("writing");
-                awaitLine(input);
-                load.stop();
-                System.err.printf(
-                        "  %d writes acknowledged, %d refused or of unknown fate%n", log.count(), load.failures());
-            }
-            System.out.println("written");
-            awaitLine(input);
-        }
-        return OK;
-    }
-
-    /** Waits for the next line or the end of the input. */
-    private static void awaitLine(BufferedReader input) throws IOException {
-        input.readLine();
-    }
-
-    private int verify(long killedAtMillis) throws IOException, InterruptedException {
-        List<Ack> acks = AckLog.read(ackFile);
-        boolean equal;
-        try (MusterClient client = connect("tour-verify", endpoints)) {
-            equal = new Agreement(client.cluster()).awaitAndPrint();
-        }
-        ReadBack readBack = readBack(acks, endpoints);
-        System.out.printf("acknowledged  %d%n", acks.size());
-        System.out.printf(
-                "lost          %d, each read back from %d nodes, linearizable and local%n",
-                readBack.lost().size(), endpoints.size());
-        readBack.lost().entrySet().stream()
-                .limit(5)
-                .forEach(
-                        lost -> System.out.printf("              %s is missing: %s%n", lost.getKey(), lost.getValue()));
-        if (killedAtMillis > 0) {
-            System.out.printf(
-                    "gap           %d ms, the longest time without an acknowledged write once the leader was killed%n",
-                    Ack.longestGapMillis(acks, killedAtMillis));
-        }
-        return equal && !acks.isEmpty() && readBack.lost().isEmpty() ? OK : FAILED;
-    }
-
-    private int crashDemo() throws InterruptedException {
+    private static int crashDemo(List<String> endpoints) throws InterruptedException {
         try (MusterClient client = connect("tour-fall", endpoints)) {
             DemoCrashes crashes = new DemoCrashes(client);
             crashes.kill();

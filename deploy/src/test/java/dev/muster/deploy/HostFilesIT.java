@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.condition.OS;
 /** The configuration files of the distribution, installed with other paths and ports than on a host of its own. */
 @DisabledOnOs(OS.WINDOWS)
 @Timeout(180)
+@Tag("long")
 final class HostFilesIT {
     private static final Path HOME =
             Path.of(System.getProperty("muster.distribution")).toAbsolutePath();

@@ -2,12 +2,10 @@
 package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.deploy.Script.Result;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,9 +32,6 @@ final class HostsMembersIT {
 
     @BeforeEach
     void switchHostsOn() throws Exception {
-        Optional<String> missing = Rack.missing();
-        missing.ifPresent(reason -> System.out.println("HostsMembersIT is skipped: " + reason));
-        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing);
         rack = Rack.start(folder);
         RackCluster hosts = new RackCluster(
                 rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3", "delta", "10.77.0.4"));

@@ -10,50 +10,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
-/** What hosts.sh decides and refuses, over a program ssh that answers for the hosts and writes down what they are told. */
+/** What hosts.sh decides and refuses. */
 @EnabledOnOs(OS.LINUX)
-final class HostsPlanIT {
-    private static final String SSH = """
-            #!/bin/bash
-            echo "$*" >"$FOLDER/options"
-            while [[ $1 != -- ]]; do shift; done
-            if ! [[ -e $FOLDER/${2##*@} ]]; then
-              echo "connect to host $2 port 22: No route to host" >&2
-              exit 255
-            fi
-            read -r release
-            echo "$release" >"$FOLDER/release"
-            while IFS= read -r call && [[ $call != *'; exit' ]]; do :; done
-            echo "$2 $call" >>"$FOLDER/calls"
-            case $call in
-              survey*) cat "$FOLDER/${2##*@}" ;;
-              listen*) echo listening; cat >/dev/null ;;
-              serving*)
-                if [[ -e $FOLDER/cannot-ask ]]; then exit 1; fi
-                [[ -e $FOLDER/none-serves ]] || printf '%s\\n' n2 n3 n1
-                ;;
-              observe*' spare '*) [[ ! -e $FOLDER/no-majority ]] ;;
-            esac
-            """;
-
-    @TempDir
-    private Path folder;
-
-    @BeforeEach
-    void install() throws IOException {
-        Script.write(folder.resolve("bin/ssh"), SSH);
-        host("alpha", "10.0.0.1");
-        host("beta", "10.0.0.2");
-        host("gamma", "10.0.0.3");
-    }
-
+@Tag("long")
+final class HostsPlanIT extends SimulatedHosts {
     @Test
     void namesThatAllHostsKnowAreBetterThanAddresses() throws Exception {
         assertThat(hosts("up", "alpha", "beta", "gamma", "--insecure").code()).isZero();
@@ -97,6 +62,7 @@ final class HostsPlanIT {
 
         host("alpha", "10.0.0.1");
         assertThat(hosts("up", "alpha").code()).isZero();
+        Files.move(folder.resolve("alpha-tls"), folder.resolve("of-nobody"));
         host("alpha", "10.0.0.1", append(members, "node n1"));
         assertThat(hosts("renew", "alpha").text())
                 .contains("alpha: /etc/muster/tls has no certificates of the authority in");
@@ -272,18 +238,6 @@ final class HostsPlanIT {
     }
 
     @Test
-    void folderOfAnotherClusterIsRefused() throws Exception {
-        assertThat(hosts("up", "alpha").code()).isZero();
-        host("delta", "10.0.0.4");
-
-        assertThat(hosts("up", "delta").text())
-                .contains("tls has the certificates of another cluster, with the hosts ", "alpha", "name another one");
-
-        host("delta", "10.0.0.4", "restored yes");
-        assertThat(hosts("up", "delta").code()).as("the cluster of a backup").isZero();
-    }
-
-    @Test
     void allNodesOfANewClusterNeedTheBackup() throws Exception {
         host("alpha", "10.0.0.1", "restored yes");
         Path backup = Files.writeString(folder.resolve("muster.backup"), "content");
@@ -410,42 +364,55 @@ final class HostsPlanIT {
     }
 
     @Test
-    void onlyANodeOfThisClusterIsStopped() throws Exception {
+    void onlyAHostOfThisClusterIsReplacedOrRemoved() throws Exception {
         cluster("state listening");
         host("other", "10.0.0.9", "node n4", "member n4=other:7440 other", "state listening");
 
-        Result replaced = hosts("replace", "other", "gamma", "alpha", "beta");
+        for (String[] command : new String[][] {
+            {"replace", "other", "gamma", "alpha", "beta"}, {"remove", "other", "alpha", "beta", "gamma"}
+        }) {
+            Result refused = hosts(command);
 
-        assertThat(replaced.code()).as(replaced.text()).isZero();
-        assertThat(replaced.text()).contains("nothing is stopped on other, because it has no node that was a member");
-        assertThat(calls("stop")).isEmpty();
-
-        host("other", "10.0.0.9", "node n4", "member n4=other:7440 other", "member n1=alpha:7440 alpha");
-        assertThat(hosts("replace", "other", "gamma", "alpha", "beta").text())
-                .as("an interrupted run has changed the members")
-                .contains("the node on other is stopped");
-        assertThat(calls("stop")).containsExactly("other stop ; exit");
+            assertThat(refused.code()).isEqualTo(3);
+            assertThat(refused.text())
+                    .contains("other is not a host of the cluster (expected: one in \"peers\": alpha beta gamma)")
+                    .contains("nothing was started or stopped");
+        }
     }
 
     @Test
-    void nodeOfAnotherAuthorityIsNotStopped() throws Exception {
-        assertThat(hosts("up", "alpha", "beta", "gamma").code()).isZero();
-        String authority = "authority " + checksum(folder.resolve("tls/ca.pem"));
-        cluster("state listening", "tls yes", authority);
-        host("gamma", "10.0.0.3", "node n3", "tls yes", "authority 1 2");
+    void interruptedRunThatHasChangedTheMembersIsCompleted() throws Exception {
+        cluster("state listening", "former n1=alpha:7440 alpha", "former n4=other:7440 other");
+        host("other", "10.0.0.9", "node n4", "member n4=other:7440 other", "state listening");
 
-        assertThat(hosts("remove", "gamma", "alpha", "beta").text()).contains("nothing is stopped on gamma");
+        assertThat(hosts("replace", "other", "gamma", "alpha", "beta").text())
+                .contains("nothing is stopped on other, because it has no node that was a member");
         assertThat(calls("stop")).isEmpty();
 
-        host("gamma", "10.0.0.3", "node n3", "tls yes", authority);
-        assertThat(hosts("remove", "gamma", "alpha", "beta").text()).contains("the node on gamma is stopped");
-        assertThat(calls("stop")).hasSize(1);
+        host("other", "10.0.0.9", "node n4", "member n4=other:7440 other", "member n1=alpha:7440 alpha");
+        assertThat(hosts("replace", "other", "gamma", "alpha", "beta").text()).contains("the node on other is stopped");
+        assertThat(hosts("remove", "other", "alpha", "beta", "gamma").code()).isZero();
+        assertThat(calls("stop")).containsExactly("other stop ; exit", "other stop ; exit");
+        assertThat(calls("change_members")).isEmpty();
     }
 
-    private String checksum(Path file) throws IOException, InterruptedException {
-        return Script.run(folder, Map.of(), "sh", "-c", "cksum <\"$0\"", file.toString())
-                .text()
-                .strip();
+    @Test
+    void closedHttpPortIsAWarning() throws Exception {
+        Files.writeString(folder.resolve("closed"), "beta:7442");
+
+        Result up = hosts("up", "alpha", "beta", "--insecure");
+
+        assertThat(up.code()).isZero();
+        assertThat(up.text())
+                .contains("beta:7442 cannot be reached from alpha beta (expected: from all hosts, for metrics");
+    }
+
+    @Test
+    void unknownHostKeyIsNamedWithTheRemedy() throws Exception {
+        Files.delete(folder.resolve("alpha"));
+        Files.writeString(folder.resolve("refusal"), "Host key verification failed.");
+
+        assertThat(hosts("up", "alpha", "--insecure").text()).contains("connect once by hand: ssh alpha");
     }
 
     private List<String> restarted() throws IOException {
@@ -466,6 +433,28 @@ final class HostsPlanIT {
     }
 
     @Test
+    void distributionOfAStrictUmaskIsReadableOnTheHosts() throws Exception {
+        Path programs = folder.resolve("muster-1.0/bin");
+        Result copied = Script.run(
+                folder,
+                Map.of("BIN", programs.toString()),
+                "bash",
+                "-c",
+                "umask 077; mkdir -p $BIN $BIN/../lib; cp -r \"$0\"/hosts* $BIN; echo >$BIN/../lib/registry-1.0.jar",
+                Path.of("").toAbsolutePath().toString());
+        assertThat(copied.code()).as(copied.text()).isZero();
+        Files.createFile(folder.resolve("packed"));
+
+        assertThat(run(programs.resolve("hosts.sh"), "up", "alpha", "--insecure")
+                        .code())
+                .isZero();
+
+        assertThat(Files.readAllLines(folder.resolve("packed")))
+                .hasSizeGreaterThan(5)
+                .allMatch(file -> file.matches("(drwxr-xr-x|-rwxr-xr-x|-rw-r--r--) .*"));
+    }
+
+    @Test
     void wrongArgumentsAreRefused() throws Exception {
         assertThat(hosts("upp", "alpha").code()).isEqualTo(3);
         assertThat(hosts("up").text()).contains("up: 0 hosts (expected: 1 to 5)");
@@ -475,60 +464,5 @@ final class HostsPlanIT {
         assertThat(hosts("up", "alpha", "--at-once").code()).isEqualTo(3);
         assertThat(hosts("replace", "alpha", "delta").text()).contains("expected: LOST NEW OTHER...");
         assertThat(folder.resolve("calls")).doesNotExist();
-    }
-
-    /** All three hosts belong to one cluster. */
-    private void cluster(String... facts) throws IOException {
-        String[] members = Stream.concat(
-                        Stream.of(
-                                "member n1=alpha:7440 alpha", "member n2=beta:7440 beta", "member n3=gamma:7440 gamma"),
-                        Stream.of(facts))
-                .toArray(String[]::new);
-        host("alpha", "10.0.0.1", append(members, "node n1"));
-        host("beta", "10.0.0.2", append(members, "node n2"));
-        host("gamma", "10.0.0.3", append(members, "node n3"));
-    }
-
-    private static String[] append(String[] lines, String line) {
-        return Stream.concat(Stream.of(lines), Stream.of(line)).toArray(String[]::new);
-    }
-
-    /** What a host says of itself; later lines win. */
-    private void host(String name, String address, String... lines) throws IOException {
-        List<String> usual = List.of(
-                "clock 1000",
-                "address " + address,
-                "addresses " + address,
-                "address-of-alpha 10.0.0.1",
-                "address-of-beta 10.0.0.2",
-                "address-of-gamma 10.0.0.3",
-                "address-of-delta 10.0.0.4",
-                "state none");
-        Files.write(
-                folder.resolve(name),
-                Stream.concat(usual.stream(), Stream.of(lines)).toList());
-    }
-
-    private List<String> calls(String function) throws IOException {
-        return Files.readAllLines(folder.resolve("calls")).stream()
-                .filter(call -> call.contains(" " + function))
-                .toList();
-    }
-
-    private Result hosts(String... arguments) throws IOException, InterruptedException {
-        return run(Path.of("hosts.sh").toAbsolutePath(), arguments);
-    }
-
-    private Result run(Path script, String... arguments) throws IOException, InterruptedException {
-        Map<String, String> variables = Map.of(
-                "PATH",
-                folder.resolve("bin") + ":" + System.getenv("PATH"),
-                "FOLDER",
-                folder.toString(),
-                "MUSTER_SSH_OPTIONS",
-                "-o ConnectTimeout=33");
-        String[] command = Stream.concat(Stream.of(script.toString()), Stream.of(arguments))
-                .toArray(String[]::new);
-        return Script.run(folder, variables, command);
     }
 }

@@ -3,14 +3,12 @@ package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.deploy.Script.Result;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,9 +48,6 @@ final class HostsScriptIT {
     @BeforeAll
     void switchHostsOn(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        Optional<String> missing = Rack.missing();
-        missing.ifPresent(reason -> System.out.println("HostsScriptIT is skipped: " + reason));
-        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing);
         rack = Rack.start(folder);
         cluster = new RackCluster(rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3"));
         cluster.powerOn();

@@ -2,6 +2,7 @@
 package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.deploy.Script.Result;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,9 +37,6 @@ final class HostsUpgradeIT {
     @BeforeEach
     void switchHostsOn(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        Optional<String> missing = Rack.missing();
-        missing.ifPresent(reason -> System.out.println("HostsUpgradeIT is skipped: " + reason));
-        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing);
         rack = Rack.start(folder);
         cluster = new RackCluster(rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3"));
         for (String host : cluster.hosts()) {
@@ -70,6 +67,13 @@ final class HostsUpgradeIT {
             writes.areAllAt(cluster.endpoints());
             assertThat(writes.longestGap()).isLessThan(FAILOVER);
         }
+        // For comparison, under the same load.
+        try (Writes writes = Writes.begin(rack, folder.resolve("failover"), cluster.endpoints())) {
+            rack.on(leader(), "kill -9 $(pgrep -f 'dev.muster.server.Mai[n]')");
+            cluster.awaitHealthy("n1,n2,n3");
+            writes.end();
+            assertThat(writes.longestGap()).isLessThan(FAILOVER);
+        }
 
         for (String host : cluster.hosts()) {
             assertThat(rack.on(host, "pgrep -af 'dev.muster.(server|keeper).Mai[n]'")
@@ -78,6 +82,37 @@ final class HostsUpgradeIT {
                     .allMatch(process -> process.contains("/opt/" + Rack.DISTRIBUTION.getFileName() + "/lib/"));
             assertThat(rack.on(host, "ls /opt").text()).contains("muster-0.1.0");
         }
+        oneHostGoesBackAndForth();
+    }
+
+    /** With the commands of the manual. */
+    private void oneHostGoesBackAndForth() throws Exception {
+        String commands = Manual.commands("Back to 0.1.0").get(0);
+        Result back = rack.on("gamma", commands.replace("10.0.0.3", "10.77.0.3"));
+        assertThat(back.code()).as(back.text()).isZero();
+        await("the node of 0.1.0 is ready for its keeper")
+                .atMost(RackCluster.SOON)
+                .until(() -> rack.on("gamma", "/opt/muster/bin/muster keeper ps")
+                        .text()
+                        .contains("ready"));
+        assertThat(rack.on("gamma", "pgrep -af dev.muster.server.Mai[n]").text())
+                .contains("/opt/muster-0.1.0/lib/");
+        cluster.awaitHealthy("n1,n2,n3");
+
+        cluster.succeeds("restart");
+        assertThat(rack.on("gamma", "pgrep -af dev.muster.server.Mai[n]").text())
+                .contains("/opt/" + Rack.DISTRIBUTION.getFileName() + "/lib/");
+    }
+
+    private String leader() throws Exception {
+        Result status = rack.muster("status", "--write-out", "simple", "--endpoints", cluster.endpoints());
+        String address = status.lines().stream()
+                .map(line -> line.split("\t", -1))
+                .filter(columns -> columns[2].equals("leader"))
+                .map(columns -> columns[1])
+                .findAny()
+                .orElseThrow(() -> new AssertionError(status.text()));
+        return cluster.hostAt(address);
     }
 
     /** Installs a node and its keeper with the commands of the manual of release 0.1.0. */
@@ -85,6 +120,7 @@ final class HostsUpgradeIT {
         String peers = "n1=10.77.0.1:7440, n2=10.77.0.2:7440, n3=10.77.0.3:7440";
         rack.copy(release, host, "/opt/muster");
         String commands = """
+                umask 022
                 useradd --system muster
                 mkdir -p /etc/muster/keeper
                 install -d -o muster -m 0700 /var/lib/muster

@@ -94,6 +94,7 @@ final class KeeperIT {
         assertThat(muster("logs", "orders").code()).isZero();
     }
 
+    @Tag("long")
     @Test
     void aUnitIsDownWhenItsStopReturns() throws Exception {
         manifest("slow", "argv: [/bin/sh, -c, 'trap \"sleep 2; exit\" TERM; while :; do sleep 0.1; done']");
@@ -107,15 +108,18 @@ final class KeeperIT {
         assertThat(stopped.text()).isEqualTo("slow is stopped, and stays so\n");
     }
 
+    @Tag("long")
     @Test
     void restartReturnsWhenTheNewProcessIsReady() throws Exception {
         Path ready = folder.resolve("ready");
         manifest(
                 "slow",
-                "argv: [/bin/sh, -c, 'rm -f " + ready + "; sleep 2; echo $$ >" + ready + "; exec sleep 1000']",
-                "ready: {exec: [/usr/bin/test, -s, " + ready + "]}");
+                "argv: [/bin/sh, -c, 'sleep 2; echo $$ >" + ready + "; exec sleep 1000']",
+                // The file of the previous process is still there when the next one starts.
+                "ready: {exec: [/bin/sh, -c, 'kill -0 $(cat " + ready + ")']}");
         startKeeper();
-        await().atMost(Duration.ofSeconds(30)).until(() -> line("slow").contains("ready"));
+        // The file says more than the list, which also explains why a unit is not ready.
+        await().atMost(Duration.ofSeconds(30)).until(() -> Files.exists(ready) && Files.size(ready) > 0);
         String before = Files.readString(ready);
 
         Result restarted = muster("restart", "slow");
@@ -141,6 +145,7 @@ final class KeeperIT {
                 .count();
     }
 
+    @Tag("long")
     @Test
     void startFailsWhenTheProcessEndsBeforeItIsReady() throws Exception {
         manifest("broken", "argv: [/bin/sh, -c, 'exit 9']", "ready: {exec: [/bin/false]}", "restart: {budget: 0}");

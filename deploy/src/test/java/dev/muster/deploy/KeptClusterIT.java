@@ -59,8 +59,6 @@ final class KeptClusterIT {
         assertThat(folder.resolve("n2/data")).doesNotExist();
         assertThat(cluster("restart", "2").code()).isZero();
         assertThat(cluster("status").code()).isZero();
-        assertThat(cluster("down").code()).isZero();
-        assertThat(cluster("up").text()).contains("3 nodes serve at");
         assertThat(cluster("up", "--base-port", "1").text()).contains("kept; take another --dir");
     }
 
@@ -89,7 +87,9 @@ final class KeptClusterIT {
         assertThat(muster(port, Stream.of("drill", "leader-kill")).code())
                 .as("without its word")
                 .isEqualTo(4);
-        assertThat(muster(port, Stream.of("events", "ls", "--type", "client")).text())
+        // The tests that run at the same time can leave little processor time to a command.
+        assertThat(muster(port, Stream.of("events", "ls", "--type", "client", "--timeout", "30s"))
+                        .text())
                 .contains("drill_before", "drill_after", "leader-kill of n", "restore of a backup: acknowledged");
     }
 

@@ -124,6 +124,14 @@ final class LauncherIT {
     }
 
     @Test
+    void signalOfHooksForRenewedCertificatesDoesNotEndANode() throws Exception {
+        Path jdk = jdk("17");
+        Script.write(jdk.resolve("bin/java"), "#!/bin/sh\nkill -HUP $$\necho runs\n");
+
+        assertThat(run(jdk, Map.of(), "server").text()).isEqualTo("runs\n");
+    }
+
+    @Test
     void withoutAJdkItSaysWhatItLookedFor() throws Exception {
         assertThat(run(folder.resolve("none"), Map.of(), "status").text())
                 .contains("no JDK 17 or newer found; looked in:")

@@ -2,6 +2,7 @@
 package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.deploy.Script.Result;
 import java.io.BufferedReader;
@@ -46,7 +47,7 @@ final class Rack {
     }
 
     /** What this machine lacks for a rack, if anything. */
-    static Optional<String> missing() {
+    private static Optional<String> missing() {
         if (!"root".equals(System.getProperty("user.name"))) {
             return Optional.of("only root can create network and mount namespaces");
         }
@@ -57,8 +58,11 @@ final class Rack {
                 .map(program -> "there is no program " + program);
     }
 
-    /** Makes an empty rack, with its files in a folder. */
+    /** Makes an empty rack, with its files in a folder. Skips the test if this machine cannot have one. */
     static Rack start(Path folder) throws IOException {
+        Optional<String> missing = missing();
+        missing.ifPresent(reason -> System.out.println("skipped: no hosts for hosts.sh: " + reason));
+        assumeTrue(missing.isEmpty(), () -> "skipped: " + missing);
         Path inside = Files.createDirectory(folder.resolve("rack"));
         Process process = new ProcessBuilder(
                         "unshare",
@@ -81,6 +85,47 @@ final class Rack {
     /** Switches a host on; with systemd, if it is wanted and this machine has it. Its cable is not plugged in. */
     void powerOn(String host, boolean systemd) throws IOException, InterruptedException {
         rack("power_on", host, systemd && Files.exists(SYSTEMD) ? "systemd" : "shell");
+    }
+
+    /** Makes an image known, which all containers have, with these variables for its program. */
+    void load(Path image, String... variables) throws IOException, InterruptedException {
+        rack(
+                "load",
+                Stream.concat(Stream.of(image.toString()), Stream.of(variables)).toArray(String[]::new));
+    }
+
+    /** Replaces the files in the folder /etc/muster of all containers. */
+    void configure(Path settings) throws IOException, InterruptedException {
+        rack("configure", settings.toString());
+    }
+
+    /**
+     * Starts a container with the program of the image or another command, and with the data that one of the same name has left.
+     * Its cable is not plugged in.
+     */
+    void startContainer(String name, String... command) throws IOException, InterruptedException {
+        rack(
+                "power_on",
+                Stream.concat(Stream.of(name, "container"), Stream.of(command)).toArray(String[]::new));
+    }
+
+    /** Runs a command in a container, as "docker exec" does. */
+    Result execute(String container, String... command) throws IOException, InterruptedException {
+        return run(Stream.concat(Stream.of(SCRIPT, "execute", inside.toString(), container), Stream.of(command)));
+    }
+
+    /** Ends the program of a container like Docker and Kubernetes do. */
+    void stopContainer(String name) throws IOException, InterruptedException {
+        rack("cut_power", name, "TERM");
+    }
+
+    /** Gives names to the addresses of all hosts and containers, as Docker and a service of Kubernetes named muster do. */
+    void publishNames() throws IOException, InterruptedException {
+        rack(
+                "publish",
+                addresses.entrySet().stream()
+                        .map(host -> "%s %s %2$s.muster".formatted(host.getValue(), host.getKey()))
+                        .toArray(String[]::new));
     }
 
     /** Ends all processes of a host at once. What it has written stays. */
@@ -130,9 +175,10 @@ final class Rack {
                 .start();
     }
 
-    /** Copies a folder of this machine to a host, as a new folder. */
+    /** Copies a folder of this machine to a host, as a new folder that all users can read. */
     void copy(Path from, String host, String to) throws IOException, InterruptedException {
-        String copy = "tar -c -C \"$0\" . | ssh -F \"$1\" \"$2\" \"mkdir -p '$3' && tar -x --no-same-owner -C '$3'\"";
+        String copy =
+                "tar -c -C \"$0\" . | ssh -F \"$1\" \"$2\" \"umask 022 && mkdir -p '$3' && tar -x --no-same-owner -C '$3'\"";
         Result copied =
                 run(Stream.of("bash", "-o", "pipefail", "-c", copy, from.toString(), config().toString(), host, to));
         assertThat(copied.code()).as(copied.text()).isZero();
@@ -162,6 +208,17 @@ final class Rack {
         }
     }
 
+    /** Describes the first program of a container: its user and its command. */
+    String describeProgram(String container) throws IOException, InterruptedException {
+        String describe = "process=/proc/$(cat \"$0\"); grep Uid $process/status; tr '\\0' ' ' <$process/cmdline";
+        return run(Stream.of(
+                        "sh",
+                        "-c",
+                        describe,
+                        inside.resolve(container).resolve("pid").toString()))
+                .text();
+    }
+
     /** Returns a file that the host has written. The host needs neither power nor a network. */
     String read(String host, String file) throws IOException, InterruptedException {
         return run(Stream.of("cat", inside.resolve(host).resolve("disk") + file))
@@ -173,11 +230,26 @@ final class Rack {
         return run(Stream.concat(Stream.of(LAUNCHER), Stream.of(arguments)));
     }
 
-    /** Prepares a command of Muster that runs on a machine of the network that is none of the hosts. */
-    ProcessBuilder program(String... arguments) {
-        ProcessBuilder program = new ProcessBuilder(enter(Stream.concat(Stream.of(LAUNCHER), Stream.of(arguments))));
+    /** Runs a Java program of this build on a machine of the network that is none of the hosts. */
+    Result java(Class<?> main, String... arguments) throws IOException, InterruptedException {
+        return run(javaCommand(main, arguments));
+    }
+
+    /** Prepares a Java program of this build that runs on a machine of the network that is none of the hosts. */
+    ProcessBuilder program(Class<?> main, String... arguments) {
+        ProcessBuilder program = new ProcessBuilder(enter(javaCommand(main, arguments)));
         program.environment().putAll(variables());
         return program;
+    }
+
+    private static Stream<String> javaCommand(Class<?> main, String... arguments) {
+        Stream<String> java = Stream.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                main.getName());
+        return Stream.concat(java, Stream.of(arguments));
     }
 
     /** Ends all processes of all hosts, and removes what was made for them. */
@@ -207,7 +279,8 @@ final class Rack {
 
     /** What the commands need for ssh, and for the certificates that hosts.sh creates in the folder. */
     private Map<String, String> variables() {
-        Map<String, String> variables = new TreeMap<>(Map.of("MUSTER_SSH_OPTIONS", "-F " + config()));
+        Map<String, String> variables =
+                new TreeMap<>(Map.of("MUSTER_SSH_OPTIONS", "-F " + config() + " -o ConnectTimeout=10"));
         if (Files.exists(tls())) {
             variables.put("MUSTER_CACERT", tls().resolve("ca.pem").toString());
             variables.put("MUSTER_CERT", tls().resolve("operator.pem").toString());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
+import dev.muster.tour.Tour;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -71,10 +72,18 @@ final class RackCluster {
         return addresses.values().stream().map(address -> address + ":7440").collect(Collectors.joining(","));
     }
 
+    /** The host with the node that clients reach at this address. */
+    String hostAt(String endpoint) {
+        return hosts().stream()
+                .filter(host -> endpoint.equals(addresses.get(host) + ":7440"))
+                .findAny()
+                .orElseThrow(() -> new AssertionError("no host at " + endpoint));
+    }
+
     /** Waits until these nodes are ready, and are all members of the cluster. */
     void awaitHealthy(String members) throws IOException, InterruptedException {
-        Result healthy = rack.muster(
-                "tour",
+        Result healthy = rack.java(
+                Tour.class,
                 "await",
                 "--seconds",
                 Long.toString(SOON.toSeconds()),

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -19,13 +17,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tour against a real node: it has to see what is missing, or its "lost 0" is worth nothing. */
+/** The programs of the quick start against a real node. */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("long")
 final class TourIT {
     private static final String LAUNCHER = Path.of(System.getProperty("muster.distribution"))
             .resolve("bin/muster")
@@ -60,37 +60,19 @@ final class TourIT {
     }
 
     @Test
-    void anAcknowledgedIdThatWasRemovedBehindItsBackIsCountedAsLost() throws Exception {
-        Process tour = new ProcessBuilder(LAUNCHER, "tour", "run", "--endpoints", endpoint, "--dir", folder.toString())
-                .redirectError(folder.resolve("tour.log").toFile())
-                .start();
-        started.add(tour);
-        try (BufferedReader words = tour.inputReader();
-                OutputStream orders = tour.getOutputStream()) {
-            assertThat(words.readLine()).isEqualTo("writing");
-            orders.write('\n');
-            orders.flush();
-            assertThat(words.readLine()).isEqualTo("written");
+    void serviceIsRegisteredFoundAndCalled() throws Exception {
+        Result greeted = muster("tour", "greet", "--endpoints", endpoint);
+        assertThat(greeted.code()).as(greeted.text()).isZero();
+        assertThat(greeted.text()).contains("it says: hello from greeter-1");
+    }
 
-            assertThat(3 * residentBytes(started.get(0).pid()))
-                    .as("memory of three such nodes, in bytes, after the load")
-                    .isLessThan(1L << 30);
-
-            Result whole = verify();
-            assertThat(whole.code()).as(whole.text()).isZero();
-            assertThat(whole.text()).containsPattern("(?m)^lost +0,");
-
-            String victim = Files.readAllLines(folder.resolve("acked.txt")).get(7);
-            String[] fields = victim.split(" ", -1);
-            Result removed = muster("services", "deregister", fields[2] + "/" + fields[3], "--endpoints", endpoint);
-            assertThat(removed.code()).as(removed.text()).isZero();
-
-            Result robbed = verify();
-            assertThat(robbed.code()).as(robbed.text()).isEqualTo(1);
-            assertThat(robbed.text())
-                    .containsPattern("(?m)^lost +1,")
-                    .contains(fields[2] + "/" + fields[3] + " is missing");
-        }
+    @Test
+    void threeNodesUnderLoadNeedLessThanAGigabyte() throws Exception {
+        Result load = muster("bench", "--work", "register-new", "--time", "3s", "--endpoints", endpoint);
+        assertThat(load.code()).as(load.text()).isZero();
+        assertThat(3 * residentBytes(started.get(0).pid()))
+                .as("memory of three such nodes, in bytes, after the load")
+                .isLessThan(1L << 30);
     }
 
     /** The memory that a process holds; 0 where the system does not tell. */
@@ -104,10 +86,6 @@ final class TourIT {
                 .findFirst()
                 .orElseThrow();
         return 1024 * Long.parseLong(line.replaceAll("\\D", ""));
-    }
-
-    private Result verify() throws Exception {
-        return muster("tour", "verify", "--endpoints", endpoint, "--dir", folder.toString());
     }
 
     private Result muster(String... arguments) throws IOException, InterruptedException {

@@ -16,6 +16,9 @@ import java.util.stream.IntStream;
 
 /** Registrations that are written without end from a machine of a {@link Rack}, and read back from all nodes. */
 final class Writes implements AutoCloseable {
+    /** The acknowledged registrations. */
+    private static final String FILE = "acked.txt";
+
     private final Rack rack;
     private final Path folder;
     private final Process process;
@@ -32,7 +35,7 @@ final class Writes implements AutoCloseable {
     static Writes begin(Rack rack, Path folder, String endpoints) throws IOException {
         File log = Files.createDirectories(folder).resolve("log").toFile();
         Process process = rack.program(
-                        "tour", "run", "--per-second", "50", "--endpoints", endpoints, "--dir", folder.toString())
+                        WriteProgram.class, "write", folder.resolve(FILE).toString(), endpoints)
                 .redirectError(log)
                 .start();
         Writes writes = new Writes(rack, folder, process);
@@ -54,7 +57,7 @@ final class Writes implements AutoCloseable {
 
     /** The longest time between two acknowledgements. */
     Duration longestGap() throws IOException {
-        List<Long> times = Files.readAllLines(folder.resolve("acked.txt")).stream()
+        List<Long> times = Files.readAllLines(folder.resolve(FILE)).stream()
                 .map(line -> Long.parseLong(line.substring(0, line.indexOf(' '))))
                 .toList();
         long longest = IntStream.range(1, times.size())
@@ -67,13 +70,17 @@ final class Writes implements AutoCloseable {
 
     /** Reads each acknowledged registration from each of these endpoints. */
     void areAllAt(String endpoints) throws IOException, InterruptedException {
-        Result verified = rack.muster("tour", "verify", "--endpoints", endpoints, "--dir", folder.toString());
-        System.out.println(verified.text());
-        assertThat(verified.code()).as(verified.text()).isZero();
+        Result read = rack.java(WriteProgram.class, "read", folder.resolve(FILE).toString(), endpoints);
+        assertThat(read.code()).as(read.text()).isZero();
     }
 
+    /** Passes over the log of the client. */
     private void expect(String word) throws IOException {
-        assertThat(words.readLine()).as(() -> "see " + folder + "/log").isEqualTo(word);
+        String line = words.readLine();
+        while (line != null && !line.equals(word)) {
+            line = words.readLine();
+        }
+        assertThat(line).as(() -> "see " + folder + "/log").isEqualTo(word);
     }
 
     @Override

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.deploy.Script.Result;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The manifest of {@code muster backup schedule}, run by a keeper, against a node with TLS and restricted access. */
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+final class KeeperBackupIT {
+    private static final String LAUNCHER = Path.of(System.getProperty("muster.distribution"), "bin/muster")
+            .toAbsolutePath()
+            .toString();
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theKeeperSavesBackupsAndTheirProblemsAreVisible() throws Exception {
+        int port = freePort();
+        muster(Map.of(), "tls", "init", "--nodes", "n1=127.0.0.1");
+        muster(Map.of(), "tls", "add", "keeper");
+        Process node = startNode(port);
+        Process keeper = null;
+        try {
+            Map<String, String> operator = variables(port, "operator");
+            awaitStatus(operator, "");
+            muster(operator, "access", "token", "operator", "--out", "operator.token");
+            Path backups = Files.createDirectory(folder.resolve("all backups"));
+            writeManifest(port, backups);
+            keeper = startKeeper();
+
+            awaitStatus(operator, "/all backups: last good one ");
+            await().atMost(LONGEST_WAIT).until(() -> names(backups).size() >= 2);
+            kill(unit());
+            List<String> before = names(backups);
+            await().atMost(LONGEST_WAIT).until(() -> {
+                List<String> now = names(backups);
+                return now.size() == 2 && now.stream().noneMatch(before::contains);
+            });
+
+            Files.writeString(backups.resolve("muster-2026-01-01T000000Z.backup"), "damaged");
+            awaitStatus(operator, "/muster-2026-01-01T000000Z.backup: not a complete backup");
+            await().atMost(LONGEST_WAIT).until(() -> metrics(port).contains("muster_backups{state=\"failing\"} 1"));
+        } finally {
+            end(keeper, node);
+        }
+    }
+
+    /** Runs {@code schedule} as on the host of a keeper: with its certificate, and the token of an operator. */
+    private void writeManifest(int port, Path backups) throws IOException {
+        Map<String, String> keeper = new HashMap<>(variables(port, "keeper"));
+        keeper.put("MUSTER_TOKEN_FILE", "operator.token");
+        String manifest = muster(
+                keeper, "backup", "schedule", backups.toString(), "--out", "token", "--every", "1s", "--keep", "2");
+        Path manifests = Files.createDirectory(folder.resolve("manifests"));
+        // Standard error is part of the output.
+        Files.writeString(
+                manifests.resolve("backup.yaml"),
+                manifest.lines().filter(line -> !line.startsWith("next: ")).collect(Collectors.joining("\n")));
+    }
+
+    private Process startNode(int port) throws IOException {
+        ProcessBuilder node = new ProcessBuilder(
+                        LAUNCHER,
+                        "server",
+                        "--node=n1",
+                        "--data=data",
+                        "--listen=127.0.0.1:" + port,
+                        "--peers=n1=127.0.0.1:" + port,
+                        "--http.monitoring=127.0.0.1:" + (port + 3),
+                        "--tls.mode=require",
+                        "--tls.ca=tls/ca.pem",
+                        "--tls.cert=tls/n1.pem",
+                        "--tls.key=tls/n1-key.pem")
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("node.log").toFile());
+        node.environment().keySet().removeIf(name -> name.startsWith("MUSTER_"));
+        return node.start();
+    }
+
+    private Process startKeeper() throws IOException {
+        ProcessBuilder keeper = new ProcessBuilder(
+                        LAUNCHER,
+                        "keeper",
+                        "run",
+                        "--manifests",
+                        "manifests",
+                        "--data",
+                        "keeper",
+                        "--endpoints",
+                        "none")
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("keeper.log").toFile());
+        keeper.environment().keySet().removeIf(name -> name.startsWith("MUSTER_"));
+        return keeper.start();
+    }
+
+    private Map<String, String> variables(int port, String certificate) {
+        return Map.of(
+                "MUSTER_ENDPOINTS", "127.0.0.1:" + port,
+                "MUSTER_CACERT", "tls/ca.pem",
+                "MUSTER_CERT", "tls/" + certificate + ".pem",
+                "MUSTER_KEY", "tls/" + certificate + "-key.pem");
+    }
+
+    /** Waits until the cluster is healthy and its status contains this text. */
+    private void awaitStatus(Map<String, String> operator, String text) {
+        await().atMost(LONGEST_WAIT).untilAsserted(() -> {
+            Result status = Script.run(folder, operator, LAUNCHER, "status", "--timeout", "5s");
+            assertThat(status.text()).contains(text);
+            assertThat(status.code()).as(status.text()).isZero();
+        });
+    }
+
+    /** Returns the process of the unit. */
+    private ProcessHandle unit() {
+        String unit = muster(keeperData(), "keeper", "ps", "-w", "simple");
+        return ProcessHandle.of(Long.parseLong(unit.split("\t", -1)[3])).orElseThrow();
+    }
+
+    private static void kill(ProcessHandle process) {
+        process.destroyForcibly();
+        process.onExit().join();
+    }
+
+    private Map<String, String> keeperData() {
+        return Map.of("MUSTER_KEEPER_DATA", folder.resolve("keeper").toString());
+    }
+
+    private void end(@Nullable Process keeper, Process node) throws InterruptedException {
+        if (keeper != null) {
+            muster(keeperData(), "keeper", "stop", "backup");
+            keeper.destroyForcibly().waitFor();
+        }
+        node.destroy();
+        assertThat(node.waitFor(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
+
+    private static String metrics(int port) throws IOException {
+        try (InputStream page = new URL("http://127.0.0.1:" + (port + 3) + "/metrics").openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private String muster(Map<String, String> variables, String... arguments) {
+        // The tests that run at the same time can leave little processor time to a command.
+        Map<String, String> environment = new HashMap<>(variables);
+        environment.put("MUSTER_TIMEOUT", "30s");
+        List<String> command = new ArrayList<>(List.of(LAUNCHER));
+        command.addAll(List.of(arguments));
+        try {
+            Result result = Script.run(folder, environment, command.toArray(String[]::new));
+            assertThat(result.code()).as(result.text()).isZero();
+            return result.text();
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static List<String> names(Path backups) throws IOException {
+        try (var files = Files.list(backups)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith("muster-"))
+                    .toList();
+        }
+    }
+
+    /**
+     * Returns the first of four ports that are probably free. They are below those that the kernel gives away, and differ from
+     * those of the tests that run at the same time.
+     */
+    private static int freePort() throws IOException {
+        for (int port = 23_000; port < 24_000; port += 10) {
+            if (isFree(port) && isFree(port + 1) && isFree(port + 2) && isFree(port + 3)) {
+                return port;
+            }
+        }
+        throw new IOException("no free port from 23000 to 24000");
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException inUse) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.List;
+
+/** The commands in the manual of the distribution, which tests run as they stand there. */
+final class Manual {
+    private Manual() {}
+
+    /** Returns the blocks of commands under a heading. */
+    static List<String> commands(String heading) throws IOException {
+        String text = Files.readString(Rack.DISTRIBUTION.resolve("OPERATING.md"));
+        int start = text.indexOf("### " + heading + "\n");
+        assertThat(start).as(heading).isNotNegative();
+        int end = text.indexOf("\n#", start + 1);
+        return Arrays.stream(text.substring(start, end).split("```sh\n", -1))
+                .skip(1)
+                .map(block -> block.substring(0, block.indexOf("```")))
+                .toList();
+    }
+}
