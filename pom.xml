@@ -88,8 +88,8 @@
     <errorprone.version>2.42.0</errorprone.version>
     <error_prone_annotations.version>2.52.0</error_prone_annotations.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <!-- Null checks inside generic types need a newer compiler, see the profile below. -->
-    <nullaway.jspecify>false</nullaway.jspecify>
+    <!-- The null checks need a newer compiler than that of JDK 17, see the profile below. -->
+    <nullaway.severity>OFF</nullaway.severity>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <protobuf-maven-plugin.version>5.1.8</protobuf-maven-plugin.version>
@@ -106,8 +106,8 @@
     <previous.release>1a5cc277e61253d1a268359c656d9657e4ce1d56</previous.release>
     <first.release>21557491c7526b2108204c6613daac1b7a1cd440</first.release>
 
-    <!-- Tests tagged with one of these run only when asked for by name or profile. -->
-    <excluded.test.tags>long,slow,chaos,soak,upgrade,hosts</excluded.test.tags>
+    <!-- Which tests run: an expression of JUnit tags, see docs/TESTING.md. -->
+    <test.tags>none() | brief</test.tags>
     <!-- Classes of cluster tests at a time. -->
     <cluster.test.forks>2</cluster.test.forks>
     <!-- With -Dcluster.tests.skip the cluster tests are compiled only. -->
@@ -416,7 +416,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${test.jvm.options}</argLine>
-            <excludedGroups>${excluded.test.tags}</excludedGroups>
+            <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -458,6 +458,8 @@
             <java>
               <includes>
                 <include>src/*/java/**/*.java</include>
+                <!-- These modules do not inherit this configuration. -->
+                <include>platform-tests/*/src/*/java/**/*.java</include>
               </includes>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
@@ -542,7 +544,14 @@
               <doclint>none</doclint>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
-              <excludePackageNames>dev.muster.client.internal</excludePackageNames>
+              <!-- Several packages share these classes, but they are no API. -->
+              <excludePackageNames>
+                dev.muster.client.internal,
+                dev.muster.server.rpc.access,
+                dev.muster.server.rpc.service,
+                dev.muster.server.rpc.session,
+                dev.muster.server.raft.preflight
+              </excludePackageNames>
             </configuration>
             <executions>
               <execution>
@@ -598,7 +607,7 @@
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:${nullaway.severity} -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -648,6 +657,7 @@
                   <java>
                     <includes combine.self="override">
                       <include>*/src/*/java/**/*.java</include>
+                      <include>platform-tests/*/src/*/java/**/*.java</include>
                     </includes>
                   </java>
                 </configuration>
@@ -690,59 +700,40 @@
       </build>
     </profile>
     <profile>
-      <id>jspecify</id>
+      <id>null-checks</id>
       <activation>
         <jdk>[22,)</jdk>
       </activation>
       <properties>
-        <nullaway.jspecify>true</nullaway.jspecify>
+        <nullaway.severity>ERROR</nullaway.severity>
       </properties>
     </profile>
     <profile>
-      <!-- The tests that take longer than an ordinary build may, and nothing else: ./mvnw verify -Plong; .ci/run has it. -->
-      <id>long</id>
-      <properties>
-        <excluded.test.tags>slow,chaos,soak,upgrade,hosts</excluded.test.tags>
-        <groups>long</groups>
-      </properties>
+      <!-- The Spring starters with the newest Spring Boot: ./mvnw verify -Pspring-boot-4. The gate only compiles it. -->
+      <id>spring-boot-4</id>
+      <modules>
+        <module>muster-spring-boot-starter/boot-4-tests/4.2</module>
+      </modules>
     </profile>
     <profile>
-      <!-- Long runs that a person starts: ./mvnw verify -Pslow -->
-      <id>slow</id>
-      <properties>
-        <excluded.test.tags>chaos,soak,hosts</excluded.test.tags>
-      </properties>
+      <!-- Further versions of the libraries that programs use: ./mvnw verify -Pplatforms -->
+      <id>platforms</id>
+      <modules>
+        <module>muster-spring-boot-starter/boot-4-tests/4.0</module>
+        <module>muster-spring-boot-starter/boot-4-tests/4.2</module>
+        <module>muster-spring-boot-starter/eureka-tests</module>
+      </modules>
     </profile>
     <profile>
-      <!-- Everything at once, see docs/TESTING.md: ./mvnw verify -Pchaos -->
-      <id>chaos</id>
+      <!-- Tests that are named with -Dtest run with any tag. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
       <properties>
-        <excluded.test.tags>slow,soak,upgrade,hosts</excluded.test.tags>
-        <groups>chaos</groups>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Both the previous release and this one: ./mvnw verify -Pupgrade; .ci/run has it. -->
-      <id>upgrade</id>
-      <properties>
-        <excluded.test.tags>slow,soak,hosts</excluded.test.tags>
-        <groups>upgrade</groups>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Three hosts with systemd and sshd, each in namespaces of its own; needs root: ./mvnw verify -Phosts -->
-      <id>hosts</id>
-      <properties>
-        <excluded.test.tags>slow,soak</excluded.test.tags>
-        <groups>hosts</groups>
-      </properties>
-    </profile>
-    <profile>
-      <!-- All faults of five nodes, for as long as deploy/soak.sh says. -->
-      <id>soak</id>
-      <properties>
-        <excluded.test.tags>slow,upgrade,hosts</excluded.test.tags>
-        <groups>soak</groups>
+        <test.tags>none() | any()</test.tags>
       </properties>
     </profile>
   </profiles>

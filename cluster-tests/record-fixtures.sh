@@ -6,7 +6,8 @@
 #
 # Without arguments it records the release that this checkout has built, and the logs for the tests in registry-core.
 # DISTRIBUTION is the unpacked distribution of another release. LIBRARIES is a folder with the jars of its libraries that
-# are not part of the distribution: muster-grpc, muster-spring-boot-starter and muster-testing.
+# are not part of the distribution: muster-grpc, muster-shedlock, muster-spring-boot-starter, muster-spring-integration and
+# muster-testing.
 # The files go to src/test/resources/compatibility/VERSION of both modules. The tests have to be compiled before.
 set -euo pipefail
 
@@ -117,11 +118,17 @@ END
 record_lists() {
   if [[ ! -e $libraries ]]; then
     mkdir "$libraries"
-    cp "$here"/../muster-{grpc,spring-boot-starter,testing}/target/muster-*.jar "$libraries"
+    cp "$here"/../muster-{grpc,shedlock,spring-boot-starter,spring-integration,testing}/target/muster-*.jar "$libraries"
   fi
   run NameList "$into"
   cp -r "$recording/manifests" "$work"
   pack manifests manifests
+}
+
+# Programs that are compiled with the libraries of the release, and run with those of later ones.
+record_programs() {
+  javac --release 17 -proc:none -d "$work/programs" -cp "$home/lib/*:$libraries/*" "$recording"/programs/*.java
+  pack programs programs
 }
 
 record_disk_cache() {
@@ -282,6 +289,7 @@ into=$here/src/test/resources/compatibility/$(muster version --write-out simple)
 rm -rf "$into"
 mkdir -p "$into"
 record_lists
+record_programs
 start_node node
 change_members
 run SampleData "$endpoint" "$work/disk-cache"

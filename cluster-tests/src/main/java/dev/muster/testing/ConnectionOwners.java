@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  * by its ports and the process by the socket. Reads {@code /proc}, which exists only on Linux. Immutable.
  */
 final class ConnectionOwners {
+    /** The owner of a connection that no node has opened. */
+    static final String NO_NODE = "";
+
     /** Identifies no node. */
     static final ConnectionOwners NONE = new ConnectionOwners(List.of());
 
@@ -31,12 +34,12 @@ final class ConnectionOwners {
     }
 
     /**
-     * Returns the name of the node that connected from one loopback port to the other, or an empty string if no node
+     * Returns the name of the node that connected from one loopback port to the other, or {@link #NO_NODE} if no node
      * did.
      */
     String name(int clientPort, int serverPort) {
         if (nodes.isEmpty()) {
-            return "";
+            return NO_NODE;
         }
         return inode(clientPort, serverPort)
                 .flatMap(inode -> nodes.stream()
@@ -45,7 +48,7 @@ final class ConnectionOwners {
                                 .isPresent())
                         .findFirst())
                 .map(TestNode::name)
-                .orElse("");
+                .orElse(NO_NODE);
     }
 
     private static Optional<String> inode(int clientPort, int serverPort) {

@@ -55,10 +55,20 @@ public final class Network implements AutoCloseable {
     public void isolate(TestNode node) {
         for (TestNode other : clientPorts.keySet()) {
             if (other != node) {
-                partition(node, other);
-                partition(other, node);
+                cut(node, other);
             }
         }
+    }
+
+    /** Partitions two nodes from each other in both directions. Clients and other nodes still reach both. */
+    public void cut(TestNode one, TestNode other) {
+        partition(one, other);
+        partition(other, one);
+    }
+
+    /** Partitions a node from the clients that use the proxies. The other nodes still reach it. */
+    public void cutClients(TestNode node) {
+        clientPort(node).dropDataOf(ConnectionOwners.NO_NODE);
     }
 
     /**

@@ -57,6 +57,11 @@ public final class TcpProxy implements AutoCloseable {
         return create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), port, ConnectionOwners.NONE);
     }
 
+    /** Creates a proxy for a port of 127.0.0.1 that listens on this address. */
+    public static TcpProxy create(InetSocketAddress address, int port) {
+        return create(address, port, ConnectionOwners.NONE);
+    }
+
     /** Creates a proxy for a port of 127.0.0.1 that listens on this address and identifies its callers. */
     static TcpProxy create(InetSocketAddress address, int port, ConnectionOwners connectionOwners) {
         try {

@@ -84,7 +84,7 @@ public final class TestCluster implements AutoCloseable {
         createdNodes = index + 1;
         String host = configuration.badNetwork ? Network.HOST : "127.0.0.1";
         List<String> settings = new ArrayList<>();
-        settings.add("--cluster=" + configuration.name);
+        settings.add("--cluster=" + configuration.clusterName.orElse(configuration.name));
         settings.add("--advertise=" + host);
         settings.add("--peers="
                 + peers.stream()
@@ -429,6 +429,7 @@ public final class TestCluster implements AutoCloseable {
         private boolean badClocks;
         private boolean badDisks;
         private Optional<Path> backup = Optional.empty();
+        private Optional<String> clusterName = Optional.empty();
 
         private Builder(String name) {
             this.name = name;
@@ -479,6 +480,12 @@ public final class TestCluster implements AutoCloseable {
         /** Starts the cluster with the state of this backup. */
         public Builder restoredFrom(Path file) {
             backup = Optional.of(file);
+            return this;
+        }
+
+        /** Sets the name of the cluster for its nodes. Default: the name of this object. */
+        public Builder clusterName(String value) {
+            clusterName = Optional.of(value);
             return this;
         }
 

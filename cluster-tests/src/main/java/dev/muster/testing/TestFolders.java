@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The folders of the test runs. Stateless. */
-final class TestFolders {
+public final class TestFolders {
     private static final Path ROOT = Path.of("target", "cluster-tests").toAbsolutePath();
 
     private TestFolders() {}
@@ -25,7 +25,7 @@ final class TestFolders {
     /**
      * Returns an empty folder for this JVM. Ends the processes that an earlier run left behind, and deletes its files.
      */
-    static Path fresh(String name) {
+    public static Path fresh(String name) {
         Path folder = ROOT.resolve(System.getProperty("muster.fork", "fork-1")).resolve(name);
         try {
             JavaChild.killLeftoverProcesses(folder);

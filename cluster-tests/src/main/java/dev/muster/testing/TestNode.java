@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ public final class TestNode {
     private final String name;
     private final int port;
     private final List<String> arguments;
+    private final List<String> addedSettings = new ArrayList<>();
     private final Optional<WallClock> clock;
     private final Optional<FaultyDisk> disk;
     private final List<Runnable> undoActions = new ArrayList<>();
@@ -104,6 +106,11 @@ public final class TestNode {
         release = other;
     }
 
+    /** Adds a setting, {@code key=value}, for all further starts. */
+    public synchronized void set(String setting) {
+        addedSettings.add("--" + setting);
+    }
+
     /** Starts the process. Does not wait until the node serves. */
     public synchronized void start() {
         if (process != null) {
@@ -114,7 +121,7 @@ public final class TestNode {
                 cluster.folder(),
                 name,
                 SERVER,
-                arguments,
+                Stream.concat(arguments.stream(), addedSettings.stream()).toList(),
                 clock.map(WallClock::environment).orElse(Map.of()));
         JavaChild.mark(process.log(), "started, pid " + process.pid());
     }

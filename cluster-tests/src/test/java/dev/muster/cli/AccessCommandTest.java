@@ -27,7 +27,7 @@ final class AccessCommandTest {
 
     @Test
     void openClusterIsRestrictedStepByStep() throws IOException {
-        assertThat(run("", "access", "ls").err()).contains("everybody may do everything");
+        assertThat(run("", "access", "ls").err()).contains("every caller may do everything");
         assertThat(run("", "access", "restrict").err()).contains("nobody could change the cluster any more");
 
         Path token = folder.resolve("token");

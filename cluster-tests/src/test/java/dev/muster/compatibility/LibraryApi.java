@@ -13,13 +13,17 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 
 /**
- * Lists the public types of the libraries for JUnit, gRPC and Spring, with their supertypes and their public and protected
+ * Lists the public types of the libraries for JUnit, gRPC, ShedLock and Spring, with their supertypes and their public and protected
  * members. The types are not loaded but printed by {@code javap}, because the frameworks that they extend are not on the
  * class path. Signatures are erased.
  */
 final class LibraryApi {
-    private static final List<String> LIBRARIES =
-            List.of("muster-grpc", "muster-spring-boot-starter", "muster-testing");
+    private static final List<String> LIBRARIES = List.of(
+            "muster-grpc",
+            "muster-shedlock",
+            "muster-spring-boot-starter",
+            "muster-spring-integration",
+            "muster-testing");
     private static final ToolProvider JAVAP = ToolProvider.findFirst("javap").orElseThrow();
 
     private static final Pattern TYPE_ARGUMENTS = Pattern.compile("<[^<>]*>");

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The current release opens the data of an earlier release and shows everything that the earlier release showed. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("long")
 final class RecordedDataTest {
     private static final Duration LONGEST_START = Duration.ofMinutes(3);
     /** Fields that change with time. */
@@ -90,7 +92,7 @@ final class RecordedDataTest {
                         "--data=" + files.resolve("data"),
                         "--endpoints=none"));
         try {
-            keeper.awaitOutput("keeping what", LONGEST_START);
+            keeper.awaitOutput("supervising the units", LONGEST_START);
             assertSameAnswers(release.answers("keeper"), Answers.of("none", files), CHANGING);
             assertThat(routes).hasContent(recordedRoutes);
         } finally {

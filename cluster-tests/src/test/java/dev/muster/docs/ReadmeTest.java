@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ final class ReadmeTest {
         }
     }
 
+    @Tag("long")
     @Test
     void consoleExamplesRunAndPrintTheShownOutput() throws IOException, InterruptedException {
         List<String> blocks = readme.blocks("console");

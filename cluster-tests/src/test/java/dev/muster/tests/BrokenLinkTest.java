@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that serve clients but have broken or lossy connections to each other. */
 @ClusterTest(badNetwork = true)
+@Tag("long")
 final class BrokenLinkTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
@@ -64,7 +65,6 @@ final class BrokenLinkTest {
     }
 
     @Test
-    @Tag("long")
     void lostPacketsAreReportedUntilNoneAreLost(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
 

@@ -2,6 +2,7 @@
 package dev.muster.tests;
 
 import dev.muster.client.Backups;
+import dev.muster.client.Candidate;
 import dev.muster.client.Change;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.Consistency;
@@ -15,6 +16,7 @@ import dev.muster.client.Key;
 import dev.muster.client.Keyspace;
 import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.Keyspaces;
+import dev.muster.client.LockRequest;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.Moment;
 import dev.muster.client.MusterClient;
@@ -120,6 +122,8 @@ final class ClientApi {
                 Map.entry(InstanceUpdate.class, InstanceUpdate.none().weight(7)),
                 Map.entry(Key.class, Key.of(1_000)),
                 Map.entry(KeyspaceSpec.class, KeyspaceSpec.of("invoice")),
+                Map.entry(LockRequest.class, LockRequest.of("more")),
+                Map.entry(Candidate.class, new IdleCandidate()),
                 Map.entry(LookupQuery.class, LookupQuery.of("orders")),
                 Map.entry(Moment.class, Moment.of(1)),
                 Map.entry(ServiceInstance.class, instance("more")));
@@ -135,6 +139,14 @@ final class ClientApi {
             throw new AssertionError("no argument for " + parameter + " of " + parameter.getDeclaringExecutable());
         }
         return argument;
+    }
+
+    private static final class IdleCandidate implements Candidate {
+        @Override
+        public void onElected(long token) {}
+
+        @Override
+        public void onLost() {}
     }
 
     /** Cancels the backup at the first notification. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Data folders that have lost or changed durable data. */
 @ClusterTest
+@Tag("long")
 final class DamagedDiskTest {
     private static final int DATA_UNUSABLE = 77;
     private static final int SET_ASIDE = 79;
@@ -45,7 +46,6 @@ final class DamagedDiskTest {
     }
 
     @Test
-    @Tag("long")
     void flippedBitInDurableDataIsReportedAndNeverServed(TestCluster cluster) {
         TestNode node = killFollowerAfterWrites(cluster);
         Path segment = DataFiles.openSegment(node);
@@ -64,7 +64,6 @@ final class DamagedDiskTest {
     }
 
     @Test
-    @Tag("long")
     void partialEntryAtTheEndOfTheLogIsTruncated(TestCluster cluster) {
         TestNode node = killFollowerAfterWrites(cluster);
         DataFiles.appendPartialEntry(node);
@@ -74,11 +73,10 @@ final class DamagedDiskTest {
 
         await("the node logs the truncation")
                 .untilAsserted(
-                        () -> assertThat(node.logText().substring(logStart)).contains("half-written"));
+                        () -> assertThat(node.logText().substring(logStart)).contains("removed the incomplete entry"));
     }
 
     @Test
-    @Tag("long")
     void nodeWithoutItsVoteDiscardsItsDataOnlyIfAMajorityRunsWithoutIt(TestCluster cluster) {
         TestNode node = killFollowerAfterWrites(cluster);
         TestNode other = cluster.followers().stream()

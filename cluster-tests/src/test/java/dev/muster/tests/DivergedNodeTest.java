@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node whose state differs from the state of the other nodes, although all checksums on its disk are correct. */
 @ClusterTest
+@Tag("long")
 final class DivergedNodeTest {
     private static final int SET_ASIDE = 79;
 
@@ -83,11 +84,10 @@ final class DivergedNodeTest {
         StateHashes.awaitEqual(cluster);
         assertThat(weight(cluster.clientOf(node))).isEqualTo(WEIGHT);
         awaitReport(cluster, node, "state differs: ");
-        awaitReport(cluster, node, "set the data folder aside in " + node.data());
+        awaitReport(cluster, node, "moved the data to " + node.data());
     }
 
     @Test
-    @Tag("long")
     void leaderWithADifferentStateExitsAndAnotherNodeLeads(TestCluster cluster) {
         TestNode node = cluster.followers().get(0);
         diverge(cluster, node);

@@ -17,11 +17,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The token of a running service expires, and an operator gives it another one. */
 @Timeout(120)
+@Tag("long")
 final class ExpiredTokenTest {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(40);
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** A majority of the nodes, or all nodes, are killed at the same time. */
 @ClusterTest
 final class LostQuorumTest {
+    @Tag("long")
     @Test
     void withoutAQuorumOnlyLocalReadsSucceed(TestCluster cluster) {
         MusterClient client = cluster.client(builder -> builder.requestTimeout(Duration.ofSeconds(2)));

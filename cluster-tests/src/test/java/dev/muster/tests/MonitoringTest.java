@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A Prometheus server monitors the cluster with the rules and the dashboard of the distribution. */
@@ -25,6 +26,7 @@ final class MonitoringTest {
     private static final Path FILES = Path.of("..", "deploy", "monitoring");
     private static final String NO_LEADER = "MusterNoLeader";
 
+    @Tag("long")
     @Test
     void lostQuorumRaisesAnAlert(TestCluster cluster) throws IOException {
         PrometheusServer prometheus =

@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Paused leaders, and leaders whose followers are paused. A pause isolates a node without network faults. */
 @ClusterTest
+@Tag("long")
 final class PausedLeaderTest {
     private static final Logger LOG = LoggerFactory.getLogger(PausedLeaderTest.class);
     /** A session TTL. A client connects to another node after a third of this time without an answer. */

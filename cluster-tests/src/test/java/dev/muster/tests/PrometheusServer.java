@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests;
 
-import static org.junit.jupiter.api.Assumptions.abort;
-
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -18,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
@@ -56,7 +53,7 @@ final class PrometheusServer implements AutoCloseable {
 
     /** Starts the server with these rules and this configuration, which has no part "global". */
     static PrometheusServer start(TestCluster cluster, Path rules, String configuration) throws IOException {
-        String program = program();
+        Path program = Programs.find("prometheus");
         Path folder = Files.createDirectories(cluster.folder().resolve("prometheus"));
         Files.writeString(folder.resolve("alerts.yml"), Files.readString(rules).replaceAll("for: \\w+", "for: 1s"));
         Path file = Files.writeString(
@@ -67,7 +64,7 @@ final class PrometheusServer implements AutoCloseable {
         Process process = new ProcessBuilder(
                         "timeout",
                         String.valueOf(MAX_SECONDS),
-                        program,
+                        program.toString(),
                         "--config.file=" + file,
                         "--storage.tsdb.path=" + folder.resolve("data"),
                         "--web.listen-address=127.0.0.1:" + port)
@@ -75,19 +72,6 @@ final class PrometheusServer implements AutoCloseable {
                 .redirectOutput(folder.resolve("prometheus.log").toFile())
                 .start();
         return new PrometheusServer(process, port);
-    }
-
-    private static String program() {
-        return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
-                .map(folder -> Path.of(folder, "prometheus"))
-                .filter(Files::isExecutable)
-                .map(Path::toString)
-                .findFirst()
-                .orElseGet(() -> {
-                    String reason = "skipped: there is no prometheus on the path";
-                    System.out.println(reason);
-                    return abort(reason);
-                });
     }
 
     /** Returns the series that match the query, as JSON. Fails if the server does not answer or rejects the query. */
@@ -103,6 +87,16 @@ final class PrometheusServer implements AutoCloseable {
                 .map(JsonElement::getAsJsonObject)
                 .filter(alert -> alert.get("state").getAsString().equals("firing"))
                 .map(alert -> alert.getAsJsonObject("labels").get("alertname").getAsString())
+                .toList();
+    }
+
+    /** Returns the addresses of all targets. */
+    List<String> targets() {
+        return get("targets?state=active", "activeTargets").stream()
+                .map(target -> target.getAsJsonObject()
+                        .getAsJsonObject("discoveredLabels")
+                        .get("__address__")
+                        .getAsString())
                 .toList();
     }
 

@@ -11,6 +11,7 @@ import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The readiness that nodes report. Load balancers and rolling restarts rely on it. */
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 final class ReadinessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+    @Tag("long")
     @Test
     void followerWhoseRaftPortIsBlockedIsNotReadyUntilItHasCaughtUp(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(50);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -52,6 +53,7 @@ final class RefusedStartTest {
         assertThat(second.output()).contains(running.data().toString()).doesNotContain("\tat ");
     }
 
+    @Tag("long")
     @Test
     void dataFolderOfAnotherClusterIsRefused(TestCluster cluster) {
         TestNode node = cluster.followers().get(0);

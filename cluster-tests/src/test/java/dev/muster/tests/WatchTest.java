@@ -62,6 +62,7 @@ final class WatchTest {
         views.forEach(view -> view.assertComplete(cluster.client()));
     }
 
+    @Tag("long")
     @Test
     void tenThousandViewsOfOneClientAreUpdated(TestCluster cluster) {
         MusterClient client = cluster.client();

@@ -6,6 +6,7 @@ import dev.muster.bench.etcd.api.SnapshotRequest;
 import dev.muster.bench.etcd.api.StatusRequest;
 import dev.muster.bench.etcd.api.StatusResponse;
 import dev.muster.bench.system.CachedLookup;
+import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.Leases;
 import dev.muster.bench.system.Node;
@@ -114,7 +115,17 @@ public final class EtcdCluster implements Cluster {
 
     @Override
     public Target connect() throws Exception {
-        return new EtcdTarget(port(leader()));
+        return new EtcdTarget(port(leader()), 1);
+    }
+
+    @Override
+    public Target connect(int clients) throws Exception {
+        return new EtcdTarget(port(leader()), clients);
+    }
+
+    @Override
+    public Clients clients(int count) {
+        return new EtcdClients(count, client -> port(client % Ports.NODES));
     }
 
     @Override

@@ -33,11 +33,14 @@ final class EtcdTarget implements Target {
     private final List<Long> leases;
     private final AtomicInteger counter = new AtomicInteger();
 
-    EtcdTarget(int port) {
-        channels = Stream.generate(() -> Etcd.channel(port)).limit(CONNECTIONS).toList();
+    /** Creates one of {@code clients} clients, which share the number of leases. Only a single client has several connections. */
+    EtcdTarget(int port, int clients) {
+        channels = Stream.generate(() -> Etcd.channel(port))
+                .limit(clients == 1 ? CONNECTIONS : 1)
+                .toList();
         stubs = channels.stream().map(KVGrpc::newFutureStub).toList();
         LeaseGrpc.LeaseFutureStub grants = LeaseGrpc.newFutureStub(channels.get(0));
-        leases = IntStream.range(0, LEASES)
+        leases = IntStream.rangeClosed(0, LEASES / clients)
                 .mapToObj(i -> future(grants.leaseGrant(
                         LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build())))
                 .toList()
@@ -48,7 +51,7 @@ final class EtcdTarget implements Target {
     }
 
     private KVGrpc.KVFutureStub next() {
-        return stubs.get(Math.floorMod(counter.getAndIncrement(), CONNECTIONS));
+        return stubs.get(Math.floorMod(counter.getAndIncrement(), stubs.size()));
     }
 
     @Override
@@ -56,7 +59,7 @@ final class EtcdTarget implements Target {
         return future(next().put(PutRequest.newBuilder()
                 .setKey(key(service, id))
                 .setValue(ByteString.copyFrom(payload))
-                .setLease(leases.get(Math.floorMod(counter.get(), LEASES)))
+                .setLease(leases.get(Math.floorMod(counter.get(), leases.size())))
                 .build()));
     }
 

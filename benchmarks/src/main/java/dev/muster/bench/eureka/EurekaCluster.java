@@ -2,6 +2,7 @@
 package dev.muster.bench.eureka;
 
 import dev.muster.bench.system.CachedLookup;
+import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.Leases;
 import dev.muster.bench.system.Node;
@@ -112,6 +113,11 @@ public final class EurekaCluster implements Cluster {
     }
 
     @Override
+    public Clients clients(int count) {
+        throw new UnsupportedOperationException(UNSUPPORTED);
+    }
+
+    @Override
     public RetryingWriter writer() {
         throw new UnsupportedOperationException(UNSUPPORTED);
     }
@@ -124,6 +130,11 @@ public final class EurekaCluster implements Cluster {
     @Override
     public Leases leases() {
         throw new UnsupportedOperationException(UNSUPPORTED);
+    }
+
+    @Override
+    public List<URI> eurekaUrls() {
+        return Ports.nodes().stream().map(node -> URI.create(url(node))).toList();
     }
 
     @Override

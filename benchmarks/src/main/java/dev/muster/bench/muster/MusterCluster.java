@@ -2,7 +2,9 @@
 package dev.muster.bench.muster;
 
 import dev.muster.bench.system.CachedLookup;
+import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
+import dev.muster.bench.system.Discovery;
 import dev.muster.bench.system.Leases;
 import dev.muster.bench.system.Node;
 import dev.muster.bench.system.Ports;
@@ -17,6 +19,7 @@ import dev.muster.v1.StatusResponse;
 import dev.muster.v1.TakeSnapshotRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,18 +33,20 @@ import org.jspecify.annotations.Nullable;
 /** A cluster of Muster nodes, started by the launcher with the preset {@code local}. */
 public final class MusterCluster implements Cluster {
     /** Three nodes. */
-    public static final Kind KIND = new MusterKind("Muster", "muster.launcher", Ports.NODES);
+    public static final Kind KIND =
+            new MusterKind("Muster", "muster.launcher", Ports.NODES, List.of("--eureka=on", "--xds=on"));
 
     /** Five nodes. */
-    public static final Kind FIVE_NODES = new MusterKind("Muster, 5 nodes", "muster.launcher", 5);
+    public static final Kind FIVE_NODES = new MusterKind("Muster, 5 nodes", "muster.launcher", 5, List.of());
 
     /** Three nodes of the previous release. The load comes from the client of the current release. */
-    public static final Kind PREVIOUS = new MusterKind("previous release", "previous.launcher", Ports.NODES);
+    public static final Kind PREVIOUS = new MusterKind("previous release", "previous.launcher", Ports.NODES, List.of());
 
     private static final int BASE = 27440;
+    private static final int HTTP_OFFSET = 2;
 
     /** The HTTP port of the first node. */
-    public static final int HTTP_PORT = BASE + 2;
+    public static final int HTTP_PORT = BASE + HTTP_OFFSET;
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
@@ -52,8 +57,9 @@ public final class MusterCluster implements Cluster {
      * A number of nodes of one release.
      *
      * @param launcher the system property with the path of the launcher
+     * @param settings further arguments of all nodes
      */
-    private record MusterKind(String title, String launcher, int size) implements Kind {
+    private record MusterKind(String title, String launcher, int size, List<String> settings) implements Kind {
         @Override
         public @Nullable String missing() {
             return System.getProperty(launcher) == null ? "the system property " + launcher + " is not set" : null;
@@ -61,30 +67,28 @@ public final class MusterCluster implements Cluster {
 
         @Override
         public Cluster start(Path folder) throws Exception {
-            return Cluster.awaitReady(new MusterCluster(folder, System.getProperty(launcher), size));
+            return Cluster.awaitReady(new MusterCluster(folder, System.getProperty(launcher), size, settings));
         }
     }
 
-    private MusterCluster(Path folder, String launcher, int size) throws Exception {
+    private MusterCluster(Path folder, String launcher, int size, List<String> settings) throws Exception {
         String peers = IntStream.range(0, size)
                 .mapToObj(i -> "n" + (i + 1) + "=" + address(i))
                 .collect(Collectors.joining(","));
         for (int node = 0; node < size; node++) {
             String name = "n" + (node + 1);
             Ports.requireFree("127.0.0.1", Ports.of(BASE, node));
+            List<String> command = new ArrayList<>(List.of(
+                    launcher,
+                    "server",
+                    "--node=" + name,
+                    "--data=" + folder.resolve(name),
+                    "--listen=" + address(node),
+                    "--peers=" + peers,
+                    "--preset=local"));
+            command.addAll(settings);
             nodes.add(Node.start(
-                    Node.Machine.JVM,
-                    name,
-                    folder.resolve(name + ".log"),
-                    Map.of("MUSTER_HEAP", Node.HEAP),
-                    List.of(
-                            launcher,
-                            "server",
-                            "--node=" + name,
-                            "--data=" + folder.resolve(name),
-                            "--listen=" + address(node),
-                            "--peers=" + peers,
-                            "--preset=local")));
+                    Node.Machine.JVM, name, folder.resolve(name + ".log"), Map.of("MUSTER_HEAP", Node.HEAP), command));
             admin.add(channel(Ports.of(BASE, node)));
         }
     }
@@ -142,6 +146,11 @@ public final class MusterCluster implements Cluster {
     }
 
     @Override
+    public Clients clients(int count) {
+        return new MusterClients(count, client -> Ports.of(BASE, client % nodes.size()));
+    }
+
+    @Override
     public RetryingWriter writer() {
         return new MusterWriter(client());
     }
@@ -154,6 +163,18 @@ public final class MusterCluster implements Cluster {
     @Override
     public Leases leases() throws Exception {
         return new MusterLeases(Ports.of(BASE, leader()));
+    }
+
+    @Override
+    public List<URI> eurekaUrls() {
+        return IntStream.range(0, nodes.size())
+                .mapToObj(node -> URI.create("http://127.0.0.1:" + (Ports.of(BASE, node) + HTTP_OFFSET) + "/eureka/"))
+                .toList();
+    }
+
+    @Override
+    public Discovery discovery() throws Exception {
+        return new MusterDiscovery(client(), Ports.of(BASE, leader()));
     }
 
     @Override

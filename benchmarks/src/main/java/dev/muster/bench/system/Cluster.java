@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bench.system;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,6 +68,14 @@ public interface Cluster extends AutoCloseable {
     /** Creates a client for high load, connected as the documentation of the system recommends. */
     Target connect() throws Exception;
 
+    /** Creates one of several clients for high load, which share the connections and leases of {@link #connect()}. */
+    default Target connect(int clients) throws Exception {
+        return connect();
+    }
+
+    /** Creates clients without connecting them. */
+    Clients clients(int count) throws Exception;
+
     /** Creates a client that continues after the failure of a node. */
     RetryingWriter writer() throws Exception;
 
@@ -75,6 +84,16 @@ public interface Cluster extends AutoCloseable {
 
     /** Creates leases at the current leader. */
     Leases leases() throws Exception;
+
+    /** The address for clients of Eureka at each node, with a slash at the end. */
+    default List<URI> eurekaUrls() {
+        throw new UnsupportedOperationException("this system has no clients of Eureka");
+    }
+
+    /** Creates a client for channels of gRPC that follow services. */
+    default Discovery discovery() throws Exception {
+        throw new UnsupportedOperationException("this system has no name resolver for gRPC");
+    }
 
     /** Registers services with {@code instancesEach} instances each, and returns a client that caches all of them. */
     CachedLookup cache(int services, int instancesEach) throws Exception;

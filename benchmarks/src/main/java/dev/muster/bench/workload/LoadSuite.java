@@ -7,6 +7,7 @@ import dev.muster.bench.muster.MusterCluster;
 import dev.muster.bench.report.Figure;
 import dev.muster.bench.report.Figures;
 import dev.muster.bench.system.Cluster;
+import dev.muster.bench.system.ManyTargets;
 import dev.muster.bench.system.Target;
 import dev.muster.bench.zookeeper.ZooKeeperCluster;
 import dev.muster.cli.load.ClosedLoop;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /**
  * Measures throughput and latency of registrations and linearizable lookups with a fixed number of requests in flight.
@@ -36,6 +38,7 @@ final class LoadSuite implements Suite {
             new Workload("register, 64 in flight", 64, Operation.REGISTER),
             new Workload("register, 1024 in flight", 1024, Operation.REGISTER),
             new Workload("register, 2048 in flight", 2048, Operation.REGISTER),
+            new Workload("register, 64 clients", 64, Operation.REGISTER, 64),
             new Workload("lookup of one, 1 in flight", 1, Operation.LOOKUP_ONE),
             new Workload("lookup of one, 64 in flight", 64, Operation.LOOKUP_ONE),
             new Workload("lookup of one, 1024 in flight", 1024, Operation.LOOKUP_ONE),
@@ -67,7 +70,11 @@ final class LoadSuite implements Suite {
 
     @Override
     public List<Cluster.Kind> kinds() {
-        return List.of(MusterCluster.KIND, EtcdCluster.KIND, ZooKeeperCluster.KIND, EurekaCluster.KIND);
+        List<Cluster.Kind> consistent = List.of(MusterCluster.KIND, EtcdCluster.KIND, ZooKeeperCluster.KIND);
+        return workload.clients() == 1
+                ? Stream.concat(consistent.stream(), Stream.of(EurekaCluster.KIND))
+                        .toList()
+                : consistent;
     }
 
     @Override
@@ -81,7 +88,7 @@ final class LoadSuite implements Suite {
     public void run(Trial trial) throws Exception {
         AtomicLong numbers = new AtomicLong();
         try (Cluster cluster = trial.start();
-                Target target = cluster.connect()) {
+                Target target = workload.connect(cluster)) {
             READ.fill(target);
             if (workload.inFlight() < MIN_LOAD) {
                 workload.warmUp(target, MIN_LOAD, trial.scale(), numbers);
@@ -103,8 +110,16 @@ final class LoadSuite implements Suite {
         return cpu.addTo(figures, result.operations()).and(Figure.FAILURES, result.failures());
     }
 
-    /** A kind of operation and the number of requests in flight. */
-    private record Workload(String name, int inFlight, Operation operation) {
+    /** A kind of operation, the number of requests in flight, and the number of clients that send them. */
+    private record Workload(String name, int inFlight, Operation operation, int clients) {
+        Workload(String name, int inFlight, Operation operation) {
+            this(name, inFlight, operation, 1);
+        }
+
+        Target connect(Cluster cluster) throws Exception {
+            return clients == 1 ? cluster.connect() : ManyTargets.connect(cluster, clients);
+        }
+
         void warmUp(Target target, int load, Scale scale, AtomicLong numbers) throws InterruptedException {
             if (!scale.warmUp().isZero()) {
                 var unused = ClosedLoop.run(

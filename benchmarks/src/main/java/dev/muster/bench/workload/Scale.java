@@ -16,6 +16,7 @@ import java.util.List;
  * @param leaseTtl the time to live of the leases; long enough to grant all of them before the first one expires
  * @param services the number of services in the cache of a client
  * @param instances the numbers of instances in the workloads for large clusters
+ * @param clients the number of clients that return after a restart
  */
 public record Scale(
         int rounds,
@@ -26,7 +27,8 @@ public record Scale(
         List<Integer> leases,
         Duration leaseTtl,
         int services,
-        List<Integer> instances) {
+        List<Integer> instances,
+        int clients) {
     /** For the published figures. */
     public static final Scale FULL = new Scale(
             5,
@@ -37,7 +39,8 @@ public record Scale(
             List.of(10_000, 100_000),
             Duration.ofSeconds(90),
             10_000,
-            List.of(10_000, 100_000, 1_000_000));
+            List.of(10_000, 100_000, 1_000_000),
+            5_000);
 
     /** For a quick estimate. */
     public static final Scale QUICK = new Scale(
@@ -49,7 +52,8 @@ public record Scale(
             List.of(10_000),
             Duration.ofSeconds(90),
             10_000,
-            List.of(100_000));
+            List.of(100_000),
+            5_000);
 
     /** For a test of the benchmark itself. The figures mean nothing. */
     public static final Scale SMOKE = new Scale(
@@ -61,21 +65,22 @@ public record Scale(
             List.of(1_000),
             Duration.ofSeconds(15),
             100,
-            List.of(2_000));
+            List.of(2_000),
+            100);
 
     /** Returns a copy with this number of rounds. */
     public Scale rounds(int newRounds) {
-        return new Scale(newRounds, warmUp, time, faults, watchers, leases, leaseTtl, services, instances);
+        return new Scale(newRounds, warmUp, time, faults, watchers, leases, leaseTtl, services, instances, clients);
     }
 
     /** Returns a copy with this warm-up. */
     public Scale warmUp(Duration newWarmUp) {
-        return new Scale(rounds, newWarmUp, time, faults, watchers, leases, leaseTtl, services, instances);
+        return new Scale(rounds, newWarmUp, time, faults, watchers, leases, leaseTtl, services, instances, clients);
     }
 
     /** Returns a copy with this number of faults. */
     public Scale faults(int newFaults) {
-        return new Scale(rounds, warmUp, time, newFaults, watchers, leases, leaseTtl, services, instances);
+        return new Scale(rounds, warmUp, time, newFaults, watchers, leases, leaseTtl, services, instances, clients);
     }
 
     /** The number of faults in each round, rounded up. */

@@ -15,11 +15,13 @@ public interface Suite {
     static List<Suite> all(Scale scale) {
         return Stream.<List<Suite>>of(
                         LoadSuite.all(),
-                        List.of(new StartSuite()),
+                        List.of(new StartSuite(), new ReturnSuite(scale.clients())),
                         DisconnectSuite.all(scale),
                         List.of(FailoverSuite.kills(), FailoverSuite.pauses()),
                         WatchSuite.all(scale),
                         LeaseSuite.all(scale),
+                        List.of(new EurekaClientsSuite()),
+                        DiscoverySuite.all(),
                         List.of(new StreamSuite()),
                         List.of(new CacheSuite(scale.services())),
                         SizeSuite.all(scale),

@@ -69,7 +69,8 @@ final class RawSessions implements AutoCloseable {
         connections.close();
     }
 
-    private static ByteBuffer frame(Record... records) throws IOException {
+    /** Encodes a frame with its length. */
+    static ByteBuffer frame(Record... records) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         BinaryOutputArchive archive = BinaryOutputArchive.getArchive(bytes);
         archive.writeInt(0, "length");

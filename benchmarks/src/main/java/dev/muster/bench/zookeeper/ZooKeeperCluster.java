@@ -2,6 +2,7 @@
 package dev.muster.bench.zookeeper;
 
 import dev.muster.bench.system.CachedLookup;
+import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.Leases;
 import dev.muster.bench.system.Node;
@@ -23,7 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
@@ -134,6 +137,17 @@ public final class ZooKeeperCluster implements Cluster {
     @Override
     public Target connect() throws Exception {
         return new ZooKeeperTarget(connect(List.of(port(leader()))));
+    }
+
+    @Override
+    public Clients clients(int count) throws Exception {
+        ZooKeeper keeper = connect(List.of(port(leader())));
+        try {
+            keeper.create(ZooKeeperClients.PARENT, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        } finally {
+            keeper.close();
+        }
+        return new ZooKeeperClients(count, client -> port(client % Ports.NODES));
     }
 
     @Override

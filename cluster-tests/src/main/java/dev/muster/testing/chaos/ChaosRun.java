@@ -18,6 +18,7 @@ import dev.muster.testing.check.EventLogCheck;
 import dev.muster.testing.check.IssuedNumbers;
 import dev.muster.testing.check.LeaseTimes;
 import dev.muster.testing.check.Linearizability;
+import dev.muster.testing.check.LockHolders;
 import dev.muster.testing.check.RevisionOrder;
 import dev.muster.testing.check.Violation;
 import dev.muster.testing.check.WatchedLists;
@@ -51,6 +52,7 @@ public final class ChaosRun {
     private static final int WRITERS = 4;
     private static final int TAKERS = 2;
     private static final int KEYSPACES = 12;
+    private static final int LOCK_CLIENTS = 3;
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
     /** A client connects to another node after a third of this time without an answer. */
     private static final Duration SESSION_TTL = Duration.ofSeconds(9);
@@ -126,6 +128,12 @@ public final class ChaosRun {
             KeySetClient taker = new KeySetClient(name, client(name, endpoints(i)), keyspaces, history, random(name));
             clients.add(name, BETWEEN_SETS, taker::take);
         }
+        for (int i = 0; i < LOCK_CLIENTS; i++) {
+            String name = "locker-" + i;
+            LockClient locker =
+                    new LockClient(name, client(name, endpoints(i)), uniqueName("lock"), history, random(name));
+            clients.add(name, BETWEEN_CALLS, locker::lock);
+        }
         for (int i = 0; i < SERVICES; i++) {
             watch("watch-" + i, targets.get(i).service(), endpoints(i));
         }
@@ -158,6 +166,7 @@ public final class ChaosRun {
         violations.addAll(WatchedLists.check(
                 history.observedLists(), log, finalState.position().revision()));
         violations.addAll(LeaseTimes.check(history.leases(), history.faults(), leaseGrace));
+        violations.addAll(LockHolders.check(history.locks()));
         MusterClient auditor = cluster.client();
         keyspaces.forEach(keyspace -> violations.addAll(
                 IssuedNumbers.check(history.operations(), auditor.keyspaces().ledger(keyspace))));
@@ -186,7 +195,8 @@ public final class ChaosRun {
                 + " judged="
                 + (history.count(Outcome.CONFLICT) + history.count(Outcome.ABSENT)) + " refused="
                 + history.count(Outcome.REFUSED) + " unknown=" + history.count(Outcome.UNKNOWN) + " lists="
-                + history.observedLists().size() + " leases=" + history.leases().size() + " " + broken
+                + history.observedLists().size() + " leases=" + history.leases().size() + " locks="
+                + history.locks().size() + " " + broken
                 + (checked && violations.isEmpty() ? " PASS" : " FAIL");
     }
 

@@ -196,6 +196,6 @@ final class DiskFaults {
     }
 
     private static int countTruncations(TestNode node) {
-        return node.logText().split("half-written", -1).length;
+        return node.logText().split("removed the incomplete entry", -1).length;
     }
 }

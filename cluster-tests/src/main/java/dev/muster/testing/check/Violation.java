@@ -26,6 +26,8 @@ public record Violation(Guarantee guarantee, String text, long at, String where)
         EARLY_EXPIRIES,
         /** Leases end soon after their TTL has passed. */
         LATE_EXPIRIES,
+        /** One client at a time holds a lock, and fencing tokens rise. */
+        LOCKS,
         /** The check could not decide. */
         UNDECIDED;
 

@@ -16,6 +16,7 @@ public final class History {
     private final List<Fault> faults = new ArrayList<>();
     private final List<ObservedList> observed = new ArrayList<>();
     private final List<LeaseHistory> leases = new ArrayList<>();
+    private final List<LockHistory> locks = new ArrayList<>();
 
     /** Records the start of a call. */
     public synchronized Pending begin(String client, Kind kind, String key, String argument, String expected) {
@@ -44,6 +45,11 @@ public final class History {
         leases.add(lease);
     }
 
+    /** Records a holder of a lock. */
+    public synchronized void add(LockHistory lock) {
+        locks.add(lock);
+    }
+
     /** Returns all calls, ordered by their start. */
     public synchronized List<Operation> operations() {
         List<Operation> all = new ArrayList<>(operations);
@@ -65,6 +71,11 @@ public final class History {
     /** Returns the observed leases. */
     public synchronized List<LeaseHistory> leases() {
         return List.copyOf(leases);
+    }
+
+    /** Returns the holders of locks. */
+    public synchronized List<LockHistory> locks() {
+        return List.copyOf(locks);
     }
 
     /** Returns the number of completed calls with this outcome. */

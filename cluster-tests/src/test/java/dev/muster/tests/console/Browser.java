@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.muster.testing.TestFolders;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,9 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * A headless Chromium with one page, controlled by the DevTools protocol. Sends real mouse and keyboard events. Not
@@ -41,16 +40,9 @@ final class Browser implements AutoCloseable {
         this.tools = tools;
     }
 
-    /** Returns the program, if it is installed. */
-    static Optional<Path> program() {
-        return Stream.of(System.getenv("PATH").split(":"))
-                .flatMap(folder -> Stream.of("chromium", "google-chrome").map(name -> Path.of(folder, name)))
-                .filter(Files::isExecutable)
-                .findFirst();
-    }
-
-    /** Starts the program with an empty folder for its profile. */
-    static Browser start(Path program, Path profile) throws IOException, InterruptedException {
+    /** Starts the program with an empty profile. */
+    static Browser start(Path program) throws IOException, InterruptedException {
+        Path profile = TestFolders.fresh("browser");
         List<String> command = new ArrayList<>(List.of(
                 program.toString(),
                 "--headless",
@@ -100,16 +92,26 @@ final class Browser implements AutoCloseable {
         throw new IllegalStateException("the browser has no page");
     }
 
+    /** Loads a page, also if only the part behind "#" differs from the current one. */
     void open(String url) {
-        JsonObject target = new JsonObject();
-        target.addProperty("url", url);
-        tools.call("Page.navigate", target.toString());
+        for (String each : List.of("about:blank", url)) {
+            JsonObject target = new JsonObject();
+            target.addProperty("url", each);
+            tools.call("Page.navigate", target.toString());
+        }
     }
 
     void resize(int width, int height) {
         tools.call(
                 "Emulation.setDeviceMetricsOverride",
                 "{\"width\":%d,\"height\":%d,\"deviceScaleFactor\":1,\"mobile\":false}".formatted(width, height));
+    }
+
+    /** Sets the colours that the user prefers: "light" or "dark". */
+    void preferColors(String scheme) {
+        tools.call(
+                "Emulation.setEmulatedMedia",
+                "{\"features\":[{\"name\":\"prefers-color-scheme\",\"value\":\"%s\"}]}".formatted(scheme));
     }
 
     /** Returns the value of a JavaScript expression. Waits if it is a promise. */

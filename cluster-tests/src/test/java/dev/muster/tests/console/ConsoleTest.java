@@ -3,7 +3,6 @@ package dev.muster.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
@@ -11,7 +10,9 @@ import dev.muster.cli.InProcessCli;
 import dev.muster.client.Change;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
+import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
+import dev.muster.client.MusterLock;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
@@ -30,52 +31,26 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The web console in Chromium, on a cluster with its own services. Skipped if Chromium is not installed. */
 @ClusterTest(settings = "expiry.budget-percent=100")
+@Tag("long")
 final class ConsoleTest {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleTest.class);
     private static final Duration MAX_FAILOVER = Duration.ofSeconds(2);
     private static final int MAX_PAUSE_MILLIS = 200;
 
-    @TempDir
-    private static Path profile;
-
-    private static @Nullable Browser started;
+    @RegisterExtension
+    static final BrowserExtension BROWSER = new BrowserExtension();
 
     @RegisterExtension
     final KeeperHost host = new KeeperHost();
-
-    @BeforeAll
-    static void startBrowser() throws IOException, InterruptedException {
-        Optional<Path> program = Browser.program();
-        assumeTrue(program.isPresent(), "chromium is not installed");
-        started = Browser.start(program.orElseThrow(), profile);
-    }
-
-    @AfterAll
-    static void closeBrowser() {
-        if (started != null) {
-            started.close();
-        }
-    }
-
-    @AfterEach
-    void noScriptHasFailed() {
-        assertThat(browser().problems()).isEmpty();
-    }
 
     @Test
     void metadataIsShownLiterally(TestCluster cluster) {
@@ -100,6 +75,27 @@ final class ConsoleTest {
                     row.getAsJsonArray().get(1).getAsString());
         }
         assertThat(shown).isEqualTo(metadata);
+    }
+
+    @Test
+    void locksAreNoServices(TestCluster cluster) {
+        String owner = "<b>report</b> on host-1";
+        MusterLock lock = cluster.client().lock(LockRequest.of("nightly-report").owner(owner));
+        open(cluster.node(1), "services?name=nightly").awaitText("0 services");
+
+        Browser browser = open(cluster.node(1), "locks");
+        browser.awaitText("nightly-report");
+        String row = browser.evaluate("[...document.querySelectorAll('tbody tr')]"
+                        + ".map(({ cells }) => [...cells].map(({ textContent }) => textContent.trim()).join('|'))"
+                        + ".find((row) => row.startsWith('nightly-report'))")
+                .getAsString();
+        assertThat(row.split("\\|", -1))
+                .hasSize(4)
+                .startsWith("nightly-report", owner)
+                .endsWith(Long.toString(lock.token()));
+
+        lock.close();
+        await().until(browser::text, text -> !text.contains("nightly-report"));
     }
 
     @Test
@@ -146,7 +142,7 @@ final class ConsoleTest {
         browser.click("Instance");
         browser.click("Instance ↑");
         browser.awaitText("Instance ↓");
-        assertThat(browser.evaluate("[...document.querySelectorAll('tbody a')].map(link => link.innerText).join()")
+        assertThat(browser.evaluate("[...document.querySelectorAll('td.name a')].map(link => link.innerText).join()")
                         .getAsString())
                 .isEqualTo("large-18,large-16,large-14,large-12,large-10");
     }
@@ -155,7 +151,8 @@ final class ConsoleTest {
     void aLeaderThatChangesAllTheTimeIsAProblem(TestCluster cluster) throws IOException, InterruptedException {
         for (int i = 0; i < 4; i++) {
             TestNode next = cluster.followers().get(0);
-            send(next, "POST", "/v1/leader", "{\"node\":\"" + next + "\"}");
+            await("a follower is ready to lead")
+                    .untilAsserted(() -> send(next, "POST", "/v1/leader", "{\"node\":\"" + next + "\"}"));
             cluster.awaitLeader(leader -> leader.equals(next));
         }
         Browser browser = open(cluster.node(1), "");
@@ -178,12 +175,13 @@ final class ConsoleTest {
         Files.delete(ready);
         ProcessHandle.of(host.pid("kept")).orElseThrow().destroyForcibly();
         browser.awaitText("restarting");
-        assertThat(browser.text()).contains("Lookups return 0 instances", "It ended, and its keeper starts it again");
+        assertThat(browser.text())
+                .contains("Lookups return 0 instances", "Its process ended, and its keeper restarts it");
 
         Files.createFile(ready);
         browser.awaitText("It is registered and serves");
         browser.click("Keepers");
-        browser.awaitText("ended, is started again");
+        browser.awaitText("ended, is restarted");
         assertThat(browser.text()).contains("kept/kept");
     }
 
@@ -277,18 +275,9 @@ final class ConsoleTest {
         }
     }
 
-    private static Browser browser() {
-        if (started == null) {
-            throw new IllegalStateException("the browser does not run");
-        }
-        return started;
-    }
-
     private static Browser open(TestNode node, String view) {
-        Browser browser = browser();
+        Browser browser = BROWSER.get();
         browser.resize(1_440, 900);
-        // Without this, the browser would only change the part behind "#".
-        browser.open("about:blank");
         browser.open("http://127.0.0.1:" + httpPort(node) + "/#/" + view);
         return browser;
     }
@@ -302,7 +291,7 @@ final class ConsoleTest {
     }
 
     /** Registers an instance whose lease nobody renews. */
-    private static void registerForOneSecond(TestNode node, String service, String id)
+    static void registerForOneSecond(TestNode node, String service, String id)
             throws IOException, InterruptedException {
         String lease = JsonParser.parseString(send(node, "POST", "/v1/leases", "{\"ttlMillis\":1000}"))
                 .getAsJsonObject()
@@ -313,7 +302,7 @@ final class ConsoleTest {
             """.formatted(lease));
     }
 
-    private static String send(TestNode node, String method, String path, String body)
+    static String send(TestNode node, String method, String path, String body)
             throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort(node) + path))
                 .method(method, BodyPublishers.ofString(body))

@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.console;
 
-import static org.junit.jupiter.api.Assumptions.abort;
-
+import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
 import dev.muster.tls.authority.Subject;
 import dev.muster.tls.authority.TlsFolder;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,7 +46,7 @@ final class ReverseProxy implements AutoCloseable {
      * spare port of the cluster. Skips the test if the program is not on the path.
      */
     static ReverseProxy start(String program, String configuration, TestCluster cluster) throws IOException {
-        String path = find(program);
+        String path = Programs.find(program).toString();
         Path folder = Files.createTempDirectory(cluster.folder(), program);
         certificate(folder);
         String server = configuration
@@ -115,19 +112,6 @@ final class ReverseProxy implements AutoCloseable {
                 folder.resolve("registry-both.pem"),
                 Files.readString(folder.resolve("registry.pem"))
                         + Files.readString(folder.resolve("registry-key.pem")));
-    }
-
-    private static String find(String program) {
-        return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
-                .map(folder -> Path.of(folder, program))
-                .filter(Files::isExecutable)
-                .map(Path::toString)
-                .findFirst()
-                .orElseGet(() -> {
-                    String reason = "skipped: there is no " + program + " on the path";
-                    System.out.println(reason);
-                    return abort(reason);
-                });
     }
 
     /** Ends the program at once. On request, it would wait until the browser closes its event stream. */

@@ -2,50 +2,30 @@
 package dev.muster.tests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Optional;
 import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The web console in Chromium behind reverse proxies. Skipped if a program is not installed. */
 @ClusterTest(nodes = 1, settings = "http.hosts=" + Browser.PROXY_HOST)
+@Tag("long")
 final class ReverseProxyTest {
     private static final String SNAPSHOT = "Write a snapshot";
 
-    @TempDir
-    private static Path profile;
-
-    private static @Nullable Browser started;
-
-    @BeforeAll
-    static void startBrowser() throws IOException, InterruptedException {
-        Optional<Path> program = Browser.program();
-        assumeTrue(program.isPresent(), "chromium is not installed");
-        started = Browser.start(program.orElseThrow(), profile);
-    }
-
-    @AfterAll
-    static void closeBrowser() {
-        if (started != null) {
-            started.close();
-        }
-    }
+    @RegisterExtension
+    static final BrowserExtension BROWSER = new BrowserExtension();
 
     @ParameterizedTest
     @ValueSource(strings = {"nginx", "haproxy", "caddy"})
-    void documentedProxyServesEverything(String program, TestCluster cluster) throws IOException {
-        cluster.awaitReady();
+    void documentedProxyServesEverything(String program, TestCluster cluster) throws Exception {
+        ConsolePages.fill(cluster);
         try (ReverseProxy proxy = ReverseProxy.start(program, ReverseProxy.documented(program), cluster)) {
             Browser browser = open(proxy.url("https", "/muster/#/nodes"));
             browser.awaitText("The cluster is healthy");
@@ -59,6 +39,10 @@ final class ReverseProxyTest {
                 """).getAsString()).startsWith("event:" + " snapshot");
             browser.click(SNAPSHOT);
             browser.awaitText("is durable");
+            for (ConsolePages.Page page : ConsolePages.ALL) {
+                browser.evaluate("location.hash = '#/" + page.address() + "'");
+                browser.awaitText(page.text());
+            }
         }
     }
 
@@ -87,12 +71,8 @@ final class ReverseProxyTest {
 
     /** Opens a page when the proxy answers. */
     private static Browser open(String url) {
-        Browser browser = started;
-        if (browser == null) {
-            throw new IllegalStateException("the browser does not run");
-        }
+        Browser browser = BROWSER.get();
         Awaitility.await("the proxy answers").ignoreExceptions().until(() -> {
-            browser.open("about:blank");
             browser.open(url);
             return browser.evaluate("location.href").getAsString().equals(url);
         });

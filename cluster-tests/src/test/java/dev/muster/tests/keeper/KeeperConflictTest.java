@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,6 +39,7 @@ final class KeeperConflictTest {
     @RegisterExtension
     final KeeperHost second = new KeeperHost();
 
+    @Tag("long")
     @Test
     void hostsWithTheSameManifestDoNotReplaceEachOther(TestCluster cluster) {
         MusterClient client = cluster.client();
@@ -47,7 +49,9 @@ final class KeeperConflictTest {
         awaitListed(client, "10.0.0.1");
         second.keeper(cluster, "--host=web-2");
 
-        awaitNote(second, "host web-1 has registered default/" + service + "/kept (each host needs an id of its own");
+        awaitNote(
+                second,
+                "host web-1 has registered default/" + service + "/kept (the id must be different on each host");
         assertThat(listed(client)).containsExactly("10.0.0.1");
         assertThat(note(first)).isEmpty();
         await().atMost(TIMEOUT)

@@ -2,10 +2,9 @@
 package dev.muster.tests.keeper;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.muster.testing.KeeperHost;
-import java.io.File;
+import dev.muster.testing.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -16,7 +15,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -35,7 +33,7 @@ final class NginxProxy {
 
     /** Writes the configuration and the manifest. Skips the test if there is no nginx on the path. */
     static NginxProxy create(KeeperHost host, String service) {
-        Path program = program();
+        Path program = Programs.find("nginx");
         Path folder = host.folder();
         try {
             int port = freePort();
@@ -114,18 +112,6 @@ final class NginxProxy {
     /** Returns the master process that the keeper has recorded. */
     Optional<ProcessHandle> master() {
         return ProcessHandle.of(host.pid("nginx")).filter(ProcessHandle::isAlive);
-    }
-
-    private static Path program() {
-        return List.of(System.getenv("PATH").split(File.pathSeparator)).stream()
-                .map(entry -> Path.of(entry, "nginx"))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseGet(() -> {
-                    String reason = "skipped: there is no nginx on the path";
-                    System.out.println(reason);
-                    return abort(reason);
-                });
     }
 
     private static int freePort() throws IOException {

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -93,6 +94,7 @@ final class RoutesTest {
         awaitLoaded(":1001", ":1003");
     }
 
+    @Tag("long")
     @Test
     void routesAndTheirAgeSurviveAnOutageOfTheRegistryAndOfTheKeeper(TestCluster cluster) {
         JavaChild first = keeper(cluster);

@@ -51,7 +51,7 @@ final class ExplainTest {
         awaitEvent(cluster, "killed", EventType.INSTANCE_EXPIRED);
 
         assertExplained(cluster, "killed/a", "no", "lost", EventType.INSTANCE_EXPIRED)
-                .contains("killed, hangs or is cut off")
+                .contains("killed, hangs or has no connection")
                 .containsPattern("session \\d+ of \"hold-a\" was not heard in its 3000 ms");
     }
 
@@ -81,6 +81,7 @@ final class ExplainTest {
                 .contains("the expiry budget keeps it listed: service default/fleet");
     }
 
+    @Tag("long")
     @Test
     void deregisteredDrainingAndDownInstancesAreExplainedByTheirAuthor(TestCluster cluster) {
         MusterClient owner = cluster.client();
@@ -95,11 +96,11 @@ final class ExplainTest {
                 InstanceKey.of("orders", "down"), InstanceUpdate.none().status(InstanceStatus.DOWN)));
 
         assertExplained(cluster, "orders/left", "no", "deregistered", EventType.INSTANCE_DEREGISTERED)
-                .contains("it was taken off the list: deregistered, by 127.0.0.1");
+                .contains("it was removed on request: deregistered, by 127.0.0.1");
         assertExplained(cluster, "orders/drained", "no", "draining", EventType.INSTANCE_UPDATED)
-                .contains("says that it is draining (updated, by 127.0.0.1");
+                .contains("its status is draining (updated, by 127.0.0.1");
         assertExplained(cluster, "orders/down", "no", "down", EventType.INSTANCE_UPDATED)
-                .contains("says that it is down (updated, by its operator, 127.0.0.1");
+                .contains("its status is down (updated, by an operator, 127.0.0.1");
         assertThat(explain(cluster, "orders/nobody"))
                 .singleElement()
                 .asString()
@@ -116,8 +117,8 @@ final class ExplainTest {
         assertThat(lines).hasSize(2);
         assertThat(lines.get(0)).startsWith("a\tyes\tserving\t");
         assertLine(cluster, lines.get(1), "no", "fenced", EventType.INSTANCE_FENCED)
-                .containsPattern(
-                        "incarnation \\d+ was fenced: another process took its place as incarnation \\d+, by 127\\.0\\.0\\.1");
+                .containsPattern("incarnation \\d+ was fenced: another process took its place as incarnation \\d+, by"
+                        + " 127\\.0\\.0\\.1");
     }
 
     private org.assertj.core.api.AbstractStringAssert<?> assertExplained(

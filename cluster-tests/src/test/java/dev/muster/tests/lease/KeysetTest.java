@@ -50,6 +50,7 @@ final class KeysetTest {
     private static final Duration SHORT_TTL = Duration.ofSeconds(3);
     private static final Pattern NUMBER = Pattern.compile("NUMBER (\\d+)\\R");
 
+    @Tag("long")
     @Test
     void killedLeadersAndLostRepliesIssueNoNumberTwice(TestCluster cluster) {
         takeNumbersDuringFaults(cluster, "killed", 2, LeaderFault.KILL);

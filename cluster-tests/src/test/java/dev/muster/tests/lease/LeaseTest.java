@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +75,7 @@ final class LeaseTest {
                 .isGreaterThanOrEqualTo(TTL);
     }
 
+    @Tag("long")
     @Test
     void pausedProcessIsFencedByItsReplacement(TestCluster cluster) {
         MusterClient observer = cluster.client();
@@ -98,6 +100,7 @@ final class LeaseTest {
         assertThat(replacement.output()).doesNotContain("FENCED");
     }
 
+    @Tag("long")
     @Test
     void expiryBudgetHoldsInstancesWhenMostOfAServiceExpires(TestCluster cluster) {
         MusterClient observer = cluster.client();
@@ -139,6 +142,7 @@ final class LeaseTest {
         }
     }
 
+    @Tag("long")
     @Test
     void heldInstanceStaysListedWhenItsOwnerReturns(TestCluster cluster) {
         MusterClient observer = cluster.client();

@@ -73,7 +73,7 @@ final class MembershipTest {
                 .start()) {
             ClusterAdmin admin = cluster.admin();
             Workload writers = cluster.startWriters(1).awaitMore(20);
-            assertRefused("from three members on", () -> admin.replaceMember("n2", "n4"));
+            assertRefused("only if there are three or more members", () -> admin.replaceMember("n2", "n4"));
             TestNode third = cluster.addNode();
             third.start();
             await("the node logs why it waits")
@@ -98,7 +98,7 @@ final class MembershipTest {
             down.kill();
             for (TestNode member : cluster.nodes()) {
                 if (member != down) {
-                    assertRefused("2 have to run, and only 1 would", () -> admin.removeMember(member.name()));
+                    assertRefused("2 have to run, but only 1 would", () -> admin.removeMember(member.name()));
                 }
             }
             assertMembers(cluster, "n1", "n2", "n3");
@@ -116,7 +116,7 @@ final class MembershipTest {
             removed.start();
             await("the removed node restarts with an empty disk")
                     .atMost(TIMEOUT)
-                    .until(() -> removed.logText().substring(logStart).contains("is no member of this cluster"));
+                    .until(() -> removed.logText().substring(logStart).contains("is not a member of this cluster"));
             assertThat(admin.members()).hasSize(2);
             awaitMember(cluster, removed);
             writers.awaitMore(20);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Connections between nodes that drop data in one direction, are slow, or are reset. */
 @ClusterTest(badNetwork = true)
+@Tag("long")
 final class CutNetworkTest {
     @Test
     void followerWithoutIncomingDataDoesNotDeposeTheLeader(TestCluster cluster) {
@@ -68,7 +69,6 @@ final class CutNetworkTest {
     }
 
     @Test
-    @Tag("long")
     void allNodesCatchUpAfterTheirConnectionsWereReset(TestCluster cluster) {
         breakConnections(cluster, 1);
     }

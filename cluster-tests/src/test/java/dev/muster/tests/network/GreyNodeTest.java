@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that run, accept connections and receive heartbeats, but do not answer any request (gray failures). */
 @ClusterTest(badNetwork = true)
+@Tag("long")
 final class GreyNodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -66,7 +67,6 @@ final class GreyNodeTest {
     }
 
     @Test
-    @Tag("long")
     void leaderReportsAFollowerThatAnswersNoRequest(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
         TestNode follower = cluster.followers().get(0);

@@ -34,7 +34,7 @@ final class FaultyDiskTest {
     private static final int FEW_WRITES = 20;
     private static final int MANY_WRITES = 200;
 
-    /** The number of power losses. A single one may happen at a moment when all acknowledged data is durable. */
+    /** The number of power losses. A single one may happen at a moment when all data is durable. */
     private static final int POWER_LOSSES = 3;
 
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
@@ -109,11 +109,11 @@ final class FaultyDiskTest {
     @Test
     void powerLossOfAllNodesLosesNoAcknowledgedWrite(TestCluster cluster) {
         Workload writers = cluster.startWriters(WRITERS).awaitMore(FEW_WRITES);
+        long lost = 0;
         for (int i = 0; i < POWER_LOSSES; i++) {
-            assertThat(losePower(cluster.nodes(), writers, cluster))
-                    .as("lost bytes of logs")
-                    .isPositive();
+            lost += losePower(cluster.nodes(), writers, cluster);
         }
+        assertThat(lost).as("lost bytes of logs").isPositive();
     }
 
     /** A new process treats all entries in its log as durable, so it must first make them durable. */

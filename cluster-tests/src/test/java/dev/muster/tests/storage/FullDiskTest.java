@@ -64,7 +64,7 @@ final class FullDiskTest {
             node.start();
             await("the node waits for free space")
                     .atMost(TIMEOUT.multipliedBy(3))
-                    .until(() -> node.logText().contains("starts by itself when half of that is free"));
+                    .until(() -> node.logText().contains("starts as soon as half of disk.reserve is free"));
             disk.empty();
             node.awaitReady();
             writers.awaitMore(100);

@@ -59,6 +59,7 @@ final class ReturningNodeTest {
                         .doesNotContain(before.storageId()));
     }
 
+    @Tag("long")
     @Test
     void wipedNodeIsAFullMemberAgain(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(100);

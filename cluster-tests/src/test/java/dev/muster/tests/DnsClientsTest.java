@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Programs that use DNS, in a network namespace where the port 53 is free. Needs root. See {@link DnsClients}. */
+@Tag("long")
+final class DnsClientsTest {
+    @Test
+    @Timeout(value = 120, unit = TimeUnit.SECONDS)
+    void programsFindAllInstancesAndKeepThemWhenANodeIsLost() throws IOException, InterruptedException {
+        ForeignProgram.require("unshare", "ip", "getent", "unbound", "haproxy", "nginx", "caddy", "prometheus", "cc");
+        assumeTrue(Files.isWritable(Path.of("/etc/shadow")), "skipped: only root can create a network namespace");
+        Path folder = Files.createDirectories(
+                Path.of("target", "cluster-tests", "dns").toAbsolutePath());
+        Path resolver = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
+        Path log = folder.resolve("clients.log");
+        Process clients = new ProcessBuilder(
+                        "timeout",
+                        "110",
+                        "unshare",
+                        "--net",
+                        "--mount",
+                        "--pid",
+                        "--fork",
+                        "--kill-child",
+                        "--mount-proc",
+                        "sh",
+                        "-c",
+                        // Some programs ask for no addresses on a host that has only the one of loopback.
+                        "ip link set lo up && ip address add 10.255.255.1/32 dev lo && mount --bind '" + resolver
+                                + "' /etc/resolv.conf && exec \"$@\"",
+                        "sh",
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx192m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dmuster.fork=dns",
+                        "-cp",
+                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                        DnsClients.class.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        int code = clients.waitFor();
+        assertThat(code).as(Files.readString(log)).isZero();
+    }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.testing.Programs;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.core.ConditionFactory;
+
+/** A program that knows nothing of Muster, and prints to a log which instances it knows. */
+final class ForeignProgram implements AutoCloseable {
+    private static final String MAX_SECONDS = "300";
+    /** Libraries of other programs, among which can be one of another Python. */
+    static final String LIBRARIES = "LD_LIBRARY_PATH";
+
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(40);
+    private static final Path SPRING = Path.of("..", "registry-bridges", "spring-clients");
+
+    private final Process process;
+    private final Path log;
+
+    private ForeignProgram(Process process, Path log) {
+        this.process = process;
+        this.log = log;
+    }
+
+    static ForeignProgram start(Path folder, String name, List<String> command) {
+        Path log = folder.resolve(name + ".log");
+        List<String> bounded = new ArrayList<>(List.of("timeout", MAX_SECONDS));
+        bounded.addAll(command);
+        try {
+            return new ForeignProgram(
+                    new ProcessBuilder(bounded)
+                            .redirectErrorStream(true)
+                            .redirectOutput(log.toFile())
+                            .start(),
+                    log);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Starts the application with Spring Boot 3 or 4. */
+    static ForeignProgram startSpring(int version, Path folder, String name, List<String> arguments) {
+        try {
+            Path module = version == 3 ? SPRING : SPRING.resolve("boot-" + version);
+            String classPath = SPRING.resolve("target/classes").toAbsolutePath().normalize()
+                    + File.pathSeparator
+                    + Files.readString(module.resolve("target/run.classpath"));
+            List<String> command = new ArrayList<>(List.of(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-Xmx128m",
+                    "-XX:+UseSerialGC",
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    classPath,
+                    "dev.muster.bridge.clients.DiscoveringApplication",
+                    "--server.port=0",
+                    "--spring.main.banner-mode=off",
+                    "--spring.application.name=" + name));
+            command.addAll(arguments);
+            return start(folder, name, command);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Skips the test unless these programs are on the path. */
+    static void require(String... names) {
+        for (String name : names) {
+            var unused = Programs.find(name);
+        }
+    }
+
+    /** Skips the test unless Node.js finds the package. */
+    static void requireNodePackage(String name) {
+        require("node");
+        requireSuccess(
+                "there is no package " + name + " for Node.js; install it and set NODE_PATH",
+                "node",
+                "-e",
+                "require('" + name + "')");
+    }
+
+    /** Skips the test unless Python finds the package. */
+    static void requirePythonPackage(String name) {
+        require("python3");
+        requireSuccess(
+                "there is no package " + name + " for python3; install it and set PYTHONPATH",
+                "env",
+                "-u",
+                LIBRARIES,
+                "python3",
+                "-c",
+                "import " + name);
+    }
+
+    private static void requireSuccess(String problem, String... command) {
+        try {
+            Process found = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            if (found.waitFor() != 0) {
+                throw Programs.skipped(problem);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Waits until the last line that the program has printed contains all of these texts. */
+    void awaitKnown(List<String> instances) {
+        awaitKnown(instances, LONGEST_WAIT);
+    }
+
+    void awaitKnown(List<String> instances, Duration longest) {
+        awaitLine().atMost(longest).untilAsserted(() -> assertThat(lastLine()).contains(instances));
+    }
+
+    /** Waits until the last line does not contain this text. */
+    void awaitForgotten(String instance) {
+        awaitLine().untilAsserted(() -> assertThat(lastLine()).doesNotContain(instance));
+    }
+
+    /** Waits until the program has printed a line with this pattern. */
+    void awaitPrinted(String pattern) {
+        awaitLine().untilAsserted(() -> assertThat(Files.readString(log)).containsPattern(pattern));
+    }
+
+    /** Returns the calls that have failed, as the program has printed them. */
+    List<String> failures() {
+        try {
+            return Files.readString(log)
+                    .lines()
+                    .filter(line -> line.startsWith("failed "))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Sends SIGKILL, and waits for the end. */
+    void kill() {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.onExit().join();
+    }
+
+    private ConditionFactory awaitLine() {
+        return await("see " + log)
+                .atMost(LONGEST_WAIT)
+                .pollInterval(Duration.ofMillis(100))
+                .failFast("the program has ended, see " + log, () -> !process.isAlive());
+    }
+
+    private String lastLine() throws IOException {
+        List<String> lines = Files.readString(log)
+                .lines()
+                .filter(line -> line.startsWith("knows "))
+                .toList();
+        return lines.isEmpty() ? "" : lines.get(lines.size() - 1);
+    }
+
+    @Override
+    public void close() {
+        process.destroy();
+        process.onExit().join();
+    }
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.client.KeyspaceSpec;
+import dev.muster.client.MusterClient;
+import dev.muster.client.ServiceInstance;
+import dev.muster.testing.ClusterTest;
+import dev.muster.testing.TestCluster;
+import dev.muster.testing.TestNode;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the examples for other languages exactly as they are in the manual. Go is left out where it is not installed. */
+@ClusterTest
+@Tag("long")
+final class LanguageExamplesTest {
+    private static final int HTTP_PORT_OFFSET = 2;
+    private static final int MAX_LINES = 30;
+    private static final Path PAGE = Path.of("..", "docs", "LANGUAGES.md");
+
+    /** The languages of the blocks in the page, each with the command that runs such a program. */
+    private static final Map<String, List<String>> COMMANDS = Map.of(
+            "python", List.of("python3", "orders.py"),
+            "js", List.of("node", "orders.mjs"),
+            "go", List.of("go", "run", "orders.go"),
+            "bash", List.of("bash", "orders.sh"));
+
+    @Test
+    void theyTakeANumberAndFollowAServiceWhileANodeIsDown(TestCluster cluster) throws IOException {
+        ForeignProgram.require("python3", "node", "curl");
+        MusterClient muster = cluster.client();
+        muster.keyspaces().create(KeyspaceSpec.of("invoice"));
+        muster.register(ServiceInstance.of("orders", "o1").endpoint("http", "10.0.0.5", 8080));
+        TestNode down = cluster.followers().get(0);
+        down.kill();
+        List<String> nodes = Stream.concat(
+                        Stream.of(down), cluster.nodes().stream().filter(node -> node != down))
+                .map(node -> "127.0.0.1:" + (node.port() + HTTP_PORT_OFFSET))
+                .toList();
+
+        Map<String, ForeignProgram> programs = new LinkedHashMap<>();
+        for (Map.Entry<String, List<String>> entry : COMMANDS.entrySet()) {
+            String language = entry.getKey();
+            if (language.equals("go") && !isInstalled("go")) {
+                System.out.println("the example for Go was not run, because Go is not installed");
+                continue;
+            }
+            Path folder = Files.createDirectories(cluster.folder().resolve("example-" + language));
+            List<String> program = entry.getValue();
+            Files.writeString(folder.resolve(program.get(program.size() - 1)), example(language));
+            List<String> command = Stream.of(
+                            List.of("env", "--chdir=" + folder, "--unset=" + ForeignProgram.LIBRARIES), program, nodes)
+                    .flatMap(List::stream)
+                    .toList();
+            programs.put(language, cluster.closedWithCluster(ForeignProgram.start(folder, "output", command)));
+        }
+
+        programs.values().forEach(program -> program.awaitPrinted("orders.*10\\.0\\.0\\.5.*8080"));
+        muster.register(ServiceInstance.of("orders", "o2").endpoint("http", "10.0.0.6", 8081));
+        programs.values().forEach(program -> program.awaitPrinted("orders.*10\\.0\\.0\\.6.*8081"));
+        programs.remove("go");
+        programs.values().forEach(program -> program.awaitPrinted("invoice \\d+"));
+    }
+
+    private static String example(String language) throws IOException {
+        Matcher block =
+                Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$").matcher(Files.readString(PAGE));
+        assertThat(block.find()).as(language).isTrue();
+        assertThat(block.group(1).lines()).as(language).hasSizeLessThanOrEqualTo(MAX_LINES);
+        return block.group(1);
+    }
+
+    private static boolean isInstalled(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+    }
+}

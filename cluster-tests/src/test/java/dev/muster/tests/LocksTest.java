@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.client.Candidate;
+import dev.muster.client.Change;
+import dev.muster.client.Election;
+import dev.muster.client.EventQuery;
+import dev.muster.client.EventType;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.LockHolder;
+import dev.muster.client.LockRequest;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterLock;
+import dev.muster.server.testing.MusterTestServer;
+import dev.muster.testing.Machine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Locks and elections of several clients with one registry. */
+@Timeout(60)
+final class LocksTest {
+    private static final Duration SOON = Duration.ofSeconds(20);
+
+    private final MusterTestServer registry = MusterTestServer.start();
+    private final MusterClient first = client("first");
+    private final MusterClient second = client("second");
+
+    private MusterClient client(String name) {
+        return MusterClient.builder()
+                .endpoints(registry.endpoint())
+                .clientName(name)
+                .connect();
+    }
+
+    @AfterEach
+    void close() {
+        first.close();
+        second.close();
+        registry.close();
+    }
+
+    @Test
+    void oneClientHoldsALockAndTheNextOneHasAHigherToken() {
+        MusterLock held = first.lock("jobs", Duration.ZERO);
+
+        assertThat(held.isHeld()).isTrue();
+        assertThatThrownBy(() -> second.lock("jobs", Duration.ZERO))
+                .isInstanceOfSatisfying(MusterException.class, refusal -> {
+                    assertThat(refusal.reason()).isEqualTo(MusterException.Reason.CONFLICT);
+                    assertThat(refusal.detail()).startsWith("lock jobs: held by first on ");
+                });
+        assertThat(second.locks()).singleElement().satisfies(holder -> {
+            assertThat(holder.lock()).isEqualTo("jobs");
+            assertThat(holder.owner()).startsWith("first on ");
+            assertThat(holder.token()).isEqualTo(held.token());
+        });
+
+        CompletableFuture<MusterLock> next =
+                second.lockAsync(LockRequest.of("jobs").maxWait(SOON));
+        held.close();
+
+        assertThat(held.isHeld()).isFalse();
+        assertThat(next.join().token()).isGreaterThan(held.token());
+    }
+
+    @Test
+    void twoLocksOfOneClientAreIndependent() {
+        MusterLock held = first.lock("jobs", Duration.ZERO);
+
+        assertThatThrownBy(() -> first.lock("jobs", Duration.ZERO)).isInstanceOf(MusterException.class);
+        try (MusterLock other = first.lock("mail", Duration.ZERO)) {
+            assertThat(other.isHeld()).isTrue();
+        }
+        assertThat(held.isHeld()).isTrue();
+    }
+
+    @Test
+    void holderLearnsThatAnOperatorHasReleasedItsLock() {
+        MusterLock held = first.lock("jobs", Duration.ZERO);
+        CompletableFuture<Void> lost = new CompletableFuture<>();
+        held.onLost(() -> lost.complete(null));
+
+        second.writeDirect(Change.deregister(new InstanceKey("locks", "jobs", "holder")));
+
+        assertThat(lost).succeedsWithin(SOON);
+        assertThat(held.isHeld()).isFalse();
+        assertThat(second.lock("jobs", Duration.ZERO).isHeld()).isTrue();
+    }
+
+    @Test
+    void closedClientReleasesItsLocksAndEndsItsAttempts() {
+        MusterLock held = first.lock("jobs", Duration.ZERO);
+        CompletableFuture<MusterLock> attempt =
+                second.lockAsync(LockRequest.of("jobs").maxWait(SOON));
+
+        second.close();
+        assertThat(attempt).failsWithin(SOON);
+        first.close();
+
+        assertThat(held.isHeld()).isFalse();
+        try (MusterClient third = client("third")) {
+            assertThat(third.lock("jobs", Duration.ZERO).isHeld()).isTrue();
+        }
+    }
+
+    @Test
+    void waitEndsInTimeWhileAnotherClientHoldsTheLock() {
+        MusterLock held = first.lock("jobs", Duration.ZERO);
+        long begin = System.nanoTime();
+        try (MusterClient patient = MusterClient.builder()
+                .endpoints(registry.endpoint())
+                .requestTimeout(Duration.ofSeconds(50))
+                .connect()) {
+            assertThatThrownBy(() -> patient.lock("jobs", Duration.ofMillis(200)))
+                    .isInstanceOfSatisfying(
+                            MusterException.class,
+                            refusal -> assertThat(refusal.reason()).isEqualTo(MusterException.Reason.CONFLICT));
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isBetween(Duration.ofMillis(200), SOON);
+        held.close();
+    }
+
+    @Test
+    void keptLockOutlivesItsClientAndEndsInTime() {
+        MusterLock held = first.lock("jobs", Duration.ZERO);
+        long token = held.token();
+
+        long before = System.nanoTime();
+        held.keepFor(Duration.ofSeconds(2));
+        first.close();
+
+        assertThat(second.locks())
+                .singleElement()
+                .satisfies(holder -> assertThat(holder.token()).isEqualTo(token));
+        assertThat(second.lock("jobs", SOON).token()).isGreaterThan(token);
+        assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofSeconds(2));
+    }
+
+    /** The delay of waiting clients grows with the number of watches, so it is short here. */
+    @Test
+    void oneOfTwoWaitingClientsSoonHasAReleasedLock() {
+        List<Duration> times = new ArrayList<>();
+        MusterLock held = first.lock("jobs", Duration.ZERO);
+        for (int i = 0; i < 15; i++) {
+            List<CompletableFuture<MusterLock>> waiting = Stream.of(first, second)
+                    .map(client -> client.lockAsync(LockRequest.of("jobs").maxWait(SOON)))
+                    .toList();
+            await().atMost(SOON).until(() -> watches() == 3);
+
+            long released = System.nanoTime();
+            held.close();
+            held = (MusterLock) CompletableFuture.anyOf(waiting.toArray(CompletableFuture[]::new))
+                    .join();
+            times.add(Duration.ofNanos(System.nanoTime() - released));
+            waiting.forEach(each -> each.cancel(false));
+            await().atMost(SOON).until(() -> watches() == 1);
+        }
+
+        Collections.sort(times);
+        if (Machine.isFitForTiming()) {
+            assertThat(times.get(times.size() / 2)).as("median of %s", times).isLessThan(Duration.ofMillis(100));
+        }
+    }
+
+    private long watches() {
+        return first.cluster().status().get(0).answer().orElseThrow().watches();
+    }
+
+    /** If all of them tried at once, there would be hundreds of leases. */
+    @Test
+    void fewOfManyWaitingClientsTryWhenALockIsReleased() {
+        MusterLock held = first.lock("jobs", Duration.ZERO);
+        List<CompletableFuture<MusterLock>> waiting = IntStream.range(0, 1_000)
+                .mapToObj(i -> second.lockAsync(LockRequest.of("jobs").maxWait(SOON)))
+                .toList();
+        await().atMost(SOON).until(() -> watches() > 1_000);
+        long before = grantedLeases();
+
+        held.close();
+
+        CompletableFuture.anyOf(waiting.toArray(CompletableFuture[]::new)).join();
+        assertThat(grantedLeases() - before).isBetween(1L, 100L);
+        waiting.forEach(each -> each.cancel(false));
+    }
+
+    private long grantedLeases() {
+        return first.events()
+                .list(EventQuery.all().types(EventType.LEASE_GRANTED))
+                .count();
+    }
+
+    @Test
+    void anotherCandidateIsElectedWhenTheLeaderResigns() {
+        Queue<String> events = new ConcurrentLinkedQueue<>();
+        Election leader = first.elect("billing", candidate("first", events));
+        await().atMost(SOON).until(leader::isLeader);
+        Election follower = second.elect("billing", candidate("second", events));
+
+        assertThat(follower.isLeader()).isFalse();
+        leader.close();
+        await().atMost(SOON).until(follower::isLeader);
+
+        second.locks()
+                .map(LockHolder::lock)
+                .forEach(lock -> first.writeDirect(Change.deregister(new InstanceKey("locks", lock, "holder"))));
+        await().atMost(SOON).until(() -> events.size() == 4);
+        assertThat(events).containsExactly("first elected", "second elected", "second lost", "second elected");
+        follower.close();
+    }
+
+    private static Candidate candidate(String name, Queue<String> events) {
+        return new Candidate() {
+            @Override
+            public void onElected(long token) {
+                events.add(name + " elected");
+            }
+
+            @Override
+            public void onLost() {
+                events.add(name + " lost");
+            }
+        };
+    }
+}

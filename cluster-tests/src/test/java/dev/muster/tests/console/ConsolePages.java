@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests.console;
+
+import dev.muster.client.Change;
+import dev.muster.client.Endpoint;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.ServiceInstance;
+import dev.muster.testing.TestCluster;
+import dev.muster.testing.TestNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** All pages of the console, and data for them. Stateless. */
+final class ConsolePages {
+    /**
+     * A page.
+     *
+     * @param address the part of its URL behind {@code #/}
+     * @param text what it shows when its data has arrived
+     */
+    record Page(String address, String text) {}
+
+    static final List<Page> ALL = List.of(
+            new Page("", "1 instance lost"),
+            new Page("services", "1 instance lost"),
+            new Page("services/default/shown", "10.0.0.77:8080"),
+            new Page("services/default/shown/shown-1", "Drain"),
+            new Page("services/default/shown/shown-2", "Last known data"),
+            new Page("hosts", "Address or host name"),
+            new Page("hosts?host=10.0.0.77", "1 instance is registered here"),
+            new Page("nodes", "Write a snapshot"),
+            new Page("events", "keyset issued"),
+            new Page("keyspaces", "open"),
+            new Page("keyspaces/shown", "Ledger"),
+            new Page("locks", "report on host-1"),
+            new Page("keepers", "No keeper is connected"));
+
+    private ConsolePages() {}
+
+    /** Registers an instance that stays and one that is lost, holds a lock, and takes numbers of 128 bits. Can be repeated. */
+    static void fill(TestCluster cluster) throws IOException, InterruptedException {
+        TestNode node = cluster.node(1);
+        cluster.client()
+                .writeDirect(Change.register(ServiceInstance.of("shown", "shown-1")
+                        .endpoint("http", "10.0.0.77", 8080)
+                        .metadata(Map.of("team", "orders"))));
+        cluster.client()
+                .writeDirect(Change.register(ServiceInstance.of(new InstanceKey("locks", "shown", "holder"))
+                        .endpoint(new Endpoint("lock", "none", "host-1", 1))
+                        .metadata(Map.of("owner", "report on host-1"))));
+        ConsoleTest.registerForOneSecond(node, "shown", "shown-2");
+        ConsoleTest.send(node, "PUT", "/v1/keyspaces/shown", "{\"width\":128}");
+        ConsoleTest.send(node, "POST", "/v1/keyspaces/shown/next", "{\"size\":10}");
+    }
+}

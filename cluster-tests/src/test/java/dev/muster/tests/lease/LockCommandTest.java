@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.client.Change;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.LockHolder;
+import dev.muster.client.MusterClient;
+import dev.muster.server.testing.MusterTestServer;
+import dev.muster.testing.Exit;
+import dev.muster.testing.JavaChild;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code muster lock} with real commands, which start further processes. */
+@Timeout(300)
+final class LockCommandTest {
+    private static final Duration SOON = Duration.ofMinutes(2);
+
+    /** Writes the ids of the command and of a process that it starts, and ends only by signals. */
+    private static final String TWO_PROCESSES = "trap 'echo got TERM; exit 5' TERM; sleep 1000 & echo $$ $! >%s; wait";
+
+    @TempDir
+    private Path folder;
+
+    private final MusterTestServer registry = MusterTestServer.start();
+    private final MusterClient client = MusterClient.connect(registry.endpoint());
+
+    @AfterEach
+    void close() {
+        client.close();
+        registry.close();
+    }
+
+    @Test
+    void commandGetsTheTokenAndItsExitCodeIsPassedOn() {
+        JavaChild lock = lock("first", "jobs", "--", "sh", "-c", "echo token=$MUSTER_FENCING_TOKEN; exit 42");
+
+        assertThat(lock.awaitExit(SOON).code()).isEqualTo(42);
+        assertThat(lock.output()).containsPattern("token=[1-9][0-9]+");
+        assertThat(client.locks()).isEmpty();
+    }
+
+    @Test
+    void secondCommandIsNotStartedWhileTheLockIsHeld() throws IOException {
+        JavaChild holder = lock("holder", "jobs", "--", "sh", "-c", script());
+        processes();
+
+        JavaChild second =
+                lock("second", "jobs", "--", "touch", folder.resolve("started").toString());
+
+        assertThat(second.awaitExit(SOON).code()).isEqualTo(8);
+        assertThat(second.output()).contains("lock jobs: held by ");
+        assertThat(folder.resolve("started")).doesNotExist();
+        holder.kill();
+    }
+
+    @Test
+    void signalIsPassedOnToTheWholeGroup() throws IOException {
+        JavaChild lock = lock("signalled", "jobs", "--", "sh", "-c", script());
+        List<Long> processes = processes();
+
+        Exit exit = lock.stop();
+
+        assertThat(exit.code()).isEqualTo(5);
+        assertThat(lock.output()).contains("got TERM");
+        assertThat(processes).noneMatch(LockCommandTest::isAlive);
+        assertThat(client.locks()).isEmpty();
+    }
+
+    @Test
+    void lostLockEndsTheCommandWithAllItHasStarted() throws IOException {
+        JavaChild lock = lock("losing", "jobs", "--", "sh", "-c", script());
+        List<Long> processes = processes();
+
+        client.writeDirect(Change.deregister(new InstanceKey("locks", "jobs", "holder")));
+
+        assertThat(lock.awaitExit(SOON).code()).isEqualTo(9);
+        assertThat(lock.output()).contains("the lock jobs is lost");
+        assertThat(processes).noneMatch(LockCommandTest::isAlive);
+    }
+
+    @Test
+    void killedLockCommandLeavesNoProcessBehind() throws IOException {
+        JavaChild lock = lock("killed", "jobs", "--", "sh", "-c", script());
+        List<Long> processes = processes();
+
+        lock.kill();
+
+        await().atMost(SOON).until(() -> processes.stream().noneMatch(LockCommandTest::isAlive));
+        assertThat(client.locks().map(LockHolder::lock)).containsExactly("jobs");
+    }
+
+    private JavaChild lock(String name, String... arguments) {
+        return JavaChild.start(
+                folder,
+                name,
+                "dev.muster.cli.Main",
+                Stream.concat(Stream.of("lock", "--endpoints", registry.endpoint()), Stream.of(arguments))
+                        .toList());
+    }
+
+    private String script() {
+        return TWO_PROCESSES.formatted(folder.resolve("pids"));
+    }
+
+    /** Waits for the processes that the script has started. */
+    private List<Long> processes() throws IOException {
+        Path file = folder.resolve("pids");
+        await().atMost(SOON)
+                .until(() -> Files.exists(file) && Files.readString(file).endsWith("\n"));
+        return Stream.of(Files.readString(file).strip().split(" ", -1))
+                .map(Long::valueOf)
+                .toList();
+    }
+
+    /** Whether a process runs. One that has ended exists until the first process of the system has collected it. */
+    private static boolean isAlive(long process) {
+        try {
+            return !Files.readString(Path.of("/proc", Long.toString(process), "stat"))
+                    .contains(") Z ");
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.client.LockRequest;
+import dev.muster.client.MusterLock;
+import dev.muster.testing.ClusterTest;
+import dev.muster.testing.HoldLock;
+import dev.muster.testing.JavaChild;
+import dev.muster.testing.Machine;
+import dev.muster.testing.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Holders of locks that are killed or paused, and a lock while the leader of the registry is killed. */
+@ClusterTest
+final class LockTest {
+    private static final Duration TTL = Duration.ofSeconds(3);
+    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Pattern HELD = Pattern.compile("HELD ([0-9]+)");
+
+    @Test
+    void lockOfAKilledProcessIsFreeAfterItsTtl(TestCluster cluster) {
+        JavaChild first = startHolder(cluster, "killed");
+        CompletableFuture<MusterLock> next = next(cluster, "killed");
+
+        first.kill();
+        long killed = System.nanoTime();
+        MusterLock lock = next.join();
+
+        assertThat(lock.token()).isGreaterThan(token(first));
+        if (Machine.isFitForTiming()) {
+            assertThat(Duration.ofNanos(System.nanoTime() - killed)).isLessThan(TTL.plusSeconds(1));
+        }
+        lock.close();
+    }
+
+    @Tag("long")
+    @Test
+    void pausedHolderHasLostTheLockWhenItContinues(TestCluster cluster) {
+        JavaChild first = startHolder(cluster, "paused");
+        CompletableFuture<MusterLock> next = next(cluster, "paused");
+
+        first.pause();
+        MusterLock lock = next.join();
+        first.resume();
+
+        first.awaitOutput("LOST false", SOON);
+        assertThat(lock.token()).isGreaterThan(token(first));
+        assertThat(cluster.client().locks())
+                .as("the older process has not released the lock of the newer one")
+                .anySatisfy(held -> {
+                    assertThat(held.lock()).isEqualTo("paused");
+                    assertThat(held.token()).isEqualTo(lock.token());
+                });
+        assertThat(lock.isHeld()).isTrue();
+        lock.close();
+    }
+
+    @Tag("long")
+    @Test
+    void lockSurvivesAKilledLeader(TestCluster cluster) {
+        MusterLock lock = cluster.client().lock(LockRequest.of("kept").ttl(Duration.ofSeconds(10)));
+
+        cluster.awaitLeader().kill();
+
+        await().during(Duration.ofSeconds(4)).atMost(Duration.ofSeconds(5)).until(lock::isHeld);
+        lock.close();
+        assertThat(lock.isHeld()).isFalse();
+    }
+
+    private static JavaChild startHolder(TestCluster cluster, String lock) {
+        JavaChild holder = JavaChild.start(
+                cluster.folder(),
+                "lock-" + lock,
+                HoldLock.class.getName(),
+                List.of(String.join(",", cluster.endpoints()), lock, Long.toString(TTL.toMillis())));
+        cluster.closedWithCluster(holder::kill);
+        holder.awaitOutput("HELD", SOON);
+        return holder;
+    }
+
+    private static CompletableFuture<MusterLock> next(TestCluster cluster, String lock) {
+        return cluster.client().lockAsync(LockRequest.of(lock).maxWait(SOON).ttl(TTL));
+    }
+
+    private static long token(JavaChild holder) {
+        Matcher matcher = HELD.matcher(holder.output());
+        assertThat(matcher.find()).isTrue();
+        return Long.parseLong(matcher.group(1));
+    }
+}

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.client.Change;
+import dev.muster.client.Key;
+import dev.muster.client.KeyspaceSpec;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.ServiceInstance;
+import dev.muster.testing.JavaChild;
+import dev.muster.testing.TestCluster;
+import dev.muster.testing.TestNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A site is lost under load, another one takes over with the followed backup, and the lost site returns. */
+final class StandbyTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String CLUSTER = "registry";
+    private static final String WIDE = "wide";
+    private static final String NARROW = "narrow";
+    private static final Pattern REVISION = Pattern.compile("revision (\\d+) of");
+    private static final int REPLACED = 77;
+
+    @Test
+    @Timeout(value = 3, unit = TimeUnit.MINUTES)
+    void standbySiteHasTheFollowedRevisionsAndTheReturningSiteEnds() throws IOException {
+        try (TestCluster first =
+                TestCluster.named("standby-first").clusterName(CLUSTER).start()) {
+            first.client().keyspaces().create(KeyspaceSpec.of(WIDE).width(96));
+            first.client().keyspaces().create(KeyspaceSpec.of(NARROW).width(63));
+            Path folder = first.folder().resolve("followed");
+            Path backup = first.folder().resolve("promoted.backup");
+            JavaChild follow = muster(first, "backup", "follow", folder.toString(), "--endpoints", endpoints(first));
+            Load load = first.closedWithCluster(new Load(first.client(b -> b.requestTimeout(Duration.ofSeconds(1)))));
+            follow.awaitOutput("^ *[1-9][0-9]* ", TIMEOUT);
+            load.awaitMore(100);
+            first.nodes().parallelStream().forEach(TestNode::kill);
+            load.stop();
+            follow.stop();
+            long promoted = promote(first, folder, backup);
+
+            try (TestCluster second = TestCluster.named("standby-second")
+                    .clusterName(CLUSTER)
+                    .restoredFrom(backup)
+                    .start()) {
+                assertHasEveryWriteUpTo(promoted, load, second.client());
+                assertNumbersAreNew(load, second.client());
+                assertReturningSiteEnds(first, second);
+                assertThat(second.awaitLeader().status().position().epochOrdinal())
+                        .isEqualTo(2);
+            }
+        }
+    }
+
+    private static long promote(TestCluster first, Path folder, Path backup) {
+        JavaChild command = muster(first, "standby", "promote", folder.toString(), backup.toString(), "--yes");
+        assertThat(command.awaitExit(TIMEOUT).code()).as(command::output).isZero();
+        assertThat(command.output())
+                .contains("last contact to the first site", "revisions behind", "closed until 'muster keys resume")
+                .contains(first.nodes().stream()
+                        .map(node -> node.endpoint() + " does not answer")
+                        .toList());
+        Matcher shown = REVISION.matcher(command.output());
+        assertThat(shown.find()).as(command::output).isTrue();
+        return Long.parseLong(shown.group(1));
+    }
+
+    private static void assertHasEveryWriteUpTo(long revision, Load load, MusterClient client) {
+        Set<String> expected = new HashSet<>(
+                new TreeMap<>(load.acknowledged).headMap(revision, true).values());
+        assertThat(expected).hasSizeGreaterThan(50);
+        assertThat(client.lookup(LookupQuery.of("loaded")).instances().stream().map(ServiceInstance::id))
+                .containsAll(expected);
+    }
+
+    private static void assertNumbersAreNew(Load load, MusterClient client) {
+        Set<Key> wide = new HashSet<>(load.wide);
+        Set<Key> narrow = new HashSet<>(load.narrow);
+        assertThat(wide).hasSameSizeAs(load.wide).hasSizeGreaterThan(50);
+        assertThat(narrow).hasSameSizeAs(load.narrow).hasSizeGreaterThan(50);
+        for (int i = 0; i < 50; i++) {
+            assertThat(wide.add(client.keyspace(WIDE).next())).isTrue();
+        }
+        assertThatThrownBy(() -> client.keyspace(NARROW).nextSet(1))
+                .isInstanceOfSatisfying(
+                        MusterException.class,
+                        closed -> assertThat(closed.reason()).isEqualTo(MusterException.Reason.CLOSED));
+        long highest = load.narrow.stream().mapToLong(Key::toLong).max().orElseThrow();
+        client.keyspaces().resume(NARROW, Key.of(highest + 1_000_000));
+        assertThat(narrow.add(client.keyspace(NARROW).next())).isTrue();
+    }
+
+    private static void assertReturningSiteEnds(TestCluster first, TestCluster second) throws IOException {
+        Map<String, Long> before = data(first);
+        first.nodes().forEach(node -> {
+            node.set("standby=" + endpoints(second));
+            node.start();
+        });
+        for (TestNode node : first.nodes()) {
+            assertThat(node.awaitExit(TIMEOUT).code()).as(node::logText).isEqualTo(REPLACED);
+            assertThat(node.logText())
+                    .contains("the standby site has taken over cluster " + CLUSTER, "muster recover FILE --data");
+        }
+        assertThat(data(first)).isEqualTo(before);
+    }
+
+    /** Returns the log, the snapshots and the events of all nodes: each file with its time of change. */
+    private static Map<String, Long> data(TestCluster cluster) throws IOException {
+        Map<String, Long> files = new TreeMap<>();
+        for (TestNode node : cluster.nodes()) {
+            for (String part : List.of("raft", "snapshots", "events")) {
+                try (Stream<Path> all = Files.walk(node.data().resolve(part))) {
+                    for (Path file : all.toList()) {
+                        files.put(
+                                file.toString(), Files.getLastModifiedTime(file).toMillis());
+                    }
+                }
+            }
+        }
+        return files;
+    }
+
+    private static String endpoints(TestCluster cluster) {
+        return cluster.nodes().stream().map(TestNode::endpoint).collect(Collectors.joining(","));
+    }
+
+    private static JavaChild muster(TestCluster cluster, String... arguments) {
+        JavaChild child = JavaChild.start(cluster.folder(), arguments[0], "dev.muster.cli.Main", List.of(arguments));
+        cluster.closedWithCluster(() -> {
+            if (child.isAlive()) {
+                child.kill();
+            }
+        });
+        return child;
+    }
+
+    /** Registers instances and takes numbers on one thread, and records what was acknowledged. */
+    private static final class Load implements AutoCloseable {
+        private final Map<Long, String> acknowledged = new ConcurrentHashMap<>();
+        private final List<Key> wide = new ArrayList<>();
+        private final List<Key> narrow = new ArrayList<>();
+        private final MusterClient client;
+        private final Thread thread = new Thread(this::run, "load");
+        private volatile boolean stopped;
+
+        Load(MusterClient client) {
+            this.client = client;
+            thread.setDaemon(true);
+            thread.start();
+        }
+
+        private void run() {
+            for (int i = 0; !stopped; i++) {
+                try {
+                    wide.add(client.keyspace(WIDE).next());
+                    narrow.add(client.keyspace(NARROW).next());
+                    String id = "i" + i;
+                    long revision = client.writeDirect(Change.register(
+                                    ServiceInstance.of("loaded", id).endpoint("grpc", "h", 1)))
+                            .position()
+                            .revision();
+                    acknowledged.put(revision, id);
+                } catch (MusterException unknownOutcome) {
+                    // The test does not expect this instance.
+                }
+            }
+        }
+
+        void awaitMore(int count) {
+            int target = acknowledged.size() + count;
+            await("writes are acknowledged").atMost(TIMEOUT).until(() -> acknowledged.size() >= target);
+        }
+
+        void stop() {
+            stopped = true;
+            await("the load ends").atMost(TIMEOUT).until(() -> !thread.isAlive());
+        }
+
+        @Override
+        public void close() {
+            stop();
+        }
+    }
+}
