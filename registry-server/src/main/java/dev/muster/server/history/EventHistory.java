@@ -115,9 +115,11 @@ public final class EventHistory implements AutoCloseable {
     /**
      * Returns the newest retained events that match a valid filter, at most {@value RecentEvents#MAX_EVENTS}, the newest one
      * first. They have no previous values, except those that removed an instance.
+     *
+     * @param maxRevision later events are left out; {@link Long#MAX_VALUE} for none
      */
-    public CompletableFuture<List<Event>> newest(dev.muster.v1.EventFilter filter) {
-        return onLoop(() -> recent.find(filter));
+    public CompletableFuture<List<Event>> newest(dev.muster.v1.EventFilter filter, long maxRevision) {
+        return onLoop(() -> recent.find(new RecentEvents.Criteria(filter, maxRevision)));
     }
 
     /**

@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Finds the newest events that match a filter, in everything that the nodes retain. Such a search can read a million events,
- * so its result is kept, and the next search with the same filter reads only the events since then. Confined to the event
+ * so its result is kept, and the next search with the same criteria reads only the events since then. Confined to the event
  * loop; after each page, other tasks can run.
  */
 final class RecentEvents {
@@ -37,6 +37,9 @@ final class RecentEvents {
             EventType.EVENT_TYPE_INSTANCE_EXPIRED,
             EventType.EVENT_TYPE_INSTANCE_FENCED);
 
+    /** What a search looks for: events that match the filter, up to a revision. */
+    record Criteria(dev.muster.v1.EventFilter filter, long maxRevision) {}
+
     /** The events up to a sequence, the newest one first. */
     private record Result(Epoch epoch, long newest, List<Event> events) {}
 
@@ -44,7 +47,7 @@ final class RecentEvents {
     private final EventReader reader;
     private final Executor loop;
     /** The result used last is at the end. */
-    private final Map<dev.muster.v1.EventFilter, Result> results = new LinkedHashMap<>();
+    private final Map<Criteria, Result> results = new LinkedHashMap<>();
 
     private int running;
 
@@ -55,66 +58,67 @@ final class RecentEvents {
     }
 
     /** See {@link EventHistory#newest}. */
-    CompletableFuture<List<Event>> find(dev.muster.v1.EventFilter filter) {
+    CompletableFuture<List<Event>> find(Criteria criteria) {
         if (running == MAX_RUNNING) {
             throw ReplicaException.of(
                     Reason.REASON_UNAVAILABLE,
                     "this node already runs " + MAX_RUNNING + " searches in its events; try again");
         }
-        Result known = results.get(filter);
+        Result known = results.get(criteria);
         Epoch epoch = local.epoch();
         long newest = local.newest();
         running++;
         return (known == null || !known.epoch().equals(epoch)
-                        ? search(filter, newest)
-                        : continued(filter, known, newest))
+                        ? search(criteria, newest)
+                        : continued(criteria, known, newest))
                 .whenCompleteAsync(
                         (events, failure) -> {
                             running--;
-                            results.remove(filter);
+                            results.remove(criteria);
                             if (failure == null) {
-                                results.put(filter, new Result(epoch, newest, events));
+                                results.put(criteria, new Result(epoch, newest, events));
                                 removeOldest();
                             }
                         },
                         loop);
     }
 
-    private CompletableFuture<List<Event>> search(dev.muster.v1.EventFilter filter, long newest) {
+    private CompletableFuture<List<Event>> search(Criteria criteria, long newest) {
         ListEventsRequest request =
-                request(filter).setFromSequence(newest).setNewestFirst(true).build();
-        return readPages(request, newest, new ArrayList<>());
+                request(criteria).setFromSequence(newest).setNewestFirst(true).build();
+        return readPages(criteria, request, newest, new ArrayList<>());
     }
 
     /** Adds the events since the last search. Starts over if these are not retained any more. */
-    private CompletableFuture<List<Event>> continued(dev.muster.v1.EventFilter filter, Result known, long newest) {
+    private CompletableFuture<List<Event>> continued(Criteria criteria, Result known, long newest) {
         if (known.newest() == newest) {
             return CompletableFuture.completedFuture(known.events());
         }
         ListEventsRequest request =
-                request(filter).setFromSequence(known.newest() + 1).build();
-        return readPages(request, newest, new ArrayList<>())
+                request(criteria).setFromSequence(known.newest() + 1).build();
+        return readPages(criteria, request, newest, new ArrayList<>())
                 .thenApply(added -> {
                     Collections.reverse(added);
                     added.addAll(known.events());
                     keepNewest(added, true);
                     return added;
                 })
-                .exceptionallyComposeAsync(failure -> search(filter, newest), loop);
+                .exceptionallyComposeAsync(failure -> search(criteria, newest), loop);
     }
 
-    private static ListEventsRequest.Builder request(dev.muster.v1.EventFilter filter) {
-        return ListEventsRequest.newBuilder().setFilter(filter).setPageSize(PAGE_SIZE);
+    private static ListEventsRequest.Builder request(Criteria criteria) {
+        return ListEventsRequest.newBuilder().setFilter(criteria.filter()).setPageSize(PAGE_SIZE);
     }
 
     /** Reads pages until the last one, or until there are enough events. Ignores events after the newest one. */
-    private CompletableFuture<List<Event>> readPages(ListEventsRequest request, long newest, List<Event> found) {
+    private CompletableFuture<List<Event>> readPages(
+            Criteria criteria, ListEventsRequest request, long newest, List<Event> found) {
         return new EventPage(local, reader, request)
                 .read()
                 .thenComposeAsync(
                         page -> {
                             for (Event event : page.getEventsList()) {
-                                if (event.getSequence() <= newest) {
+                                if (event.getSequence() <= newest && event.getRevision() <= criteria.maxRevision()) {
                                     found.add(compact(event));
                                 }
                             }
@@ -124,6 +128,7 @@ final class RecentEvents {
                             return isLast
                                     ? CompletableFuture.completedFuture(found)
                                     : readPages(
+                                            criteria,
                                             request.toBuilder()
                                                     .setPageToken(page.getNextPageToken())
                                                     .build(),

@@ -55,7 +55,7 @@ final class RecentEventsTest extends EventHistoryFixture {
     }
 
     private List<Event> newest(EventHistory history) {
-        CompletableFuture<List<Event>> found = history.newest(REGISTRATIONS);
+        CompletableFuture<List<Event>> found = history.newest(REGISTRATIONS, Long.MAX_VALUE);
         loop.run();
         return found.join();
     }

@@ -88,6 +88,24 @@ final class RegistryServiceTest {
                 .containsExactly(ExplanationReason.EXPLANATION_REASON_NEVER_REGISTERED);
     }
 
+    @Test
+    void pastLookupIsExplainedAfterMoreEventsThanASearchReturns() {
+        Replicas.registered(node.replica, "orders", "a", 0);
+        Replicas.deregistered(node.replica, "orders", "a");
+        Moment then =
+                Moment.newBuilder().setRevision(node.replica.state().revision()).build();
+        for (int i = 0; i < 2_500; i++) {
+            Replicas.registered(node.replica, "orders", "b", 0);
+            Replicas.deregistered(node.replica, "orders", "b");
+        }
+
+        assertThat(reasons(LookupRequest.newBuilder()
+                        .setService("orders")
+                        .setAt(then)
+                        .build()))
+                .containsExactly(ExplanationReason.EXPLANATION_REASON_DEREGISTERED);
+    }
+
     private List<ExplanationReason> reasons(LookupRequest request) {
         return node.registry().explain(request).getInstancesList().stream()
                 .map(Explanation::getReason)
@@ -287,7 +305,8 @@ final class RegistryServiceTest {
         assertThat(Refusals.error(() -> node.registry()
                                 .listServices(request.setNamespace("test").build()))
                         .getMessage())
-                .contains("with the same namespace");
+                .contains("with the same namespace")
+                .doesNotContain("next_page_token");
     }
 
     @Test

@@ -7,13 +7,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads times in the form of RFC 3339, and as libraries and commands write them: without seconds, with a blank in place of the
- * T, and with a zone such as +0100 or +01. A plus sign in the query of a URL arrives as a blank. Stateless.
+ * Reads times in the form of RFC 3339, and as libraries and commands write them: without seconds, with a decimal comma, with a
+ * blank in place of the T or before the zone, and with a zone such as +0100 or +01. A plus sign in the query of a URL arrives as
+ * a blank. Stateless.
  */
 final class Times {
     private static final Pattern TIME =
-            Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)[Tt ](\\d\\d:\\d\\d)(:\\d\\d(?:\\.\\d{1,9})?)?"
-                    + "(?:([Zz])|([-+ ])(\\d\\d)(?::?(\\d\\d))?)");
+            Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)[Tt ](\\d\\d:\\d\\d)(:\\d\\d(?:[.,]\\d{1,9})?)?"
+                    + " ?(?:([Zz])|([-+ ])(\\d\\d)(?::?(\\d\\d))?)");
 
     private Times() {}
 
@@ -24,7 +25,8 @@ final class Times {
     }
 
     private static String normalized(Matcher time) {
-        String local = time.group(1) + "T" + time.group(2) + (time.group(3) == null ? ":00" : time.group(3));
+        String local = time.group(1) + "T" + time.group(2)
+                + (time.group(3) == null ? ":00" : time.group(3).replace(',', '.'));
         if (time.group(4) != null) {
             return local + "Z";
         }

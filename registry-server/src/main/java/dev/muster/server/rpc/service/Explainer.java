@@ -77,7 +77,8 @@ record Explainer(EventHistory history, RegistryState state, LookupRequest reques
     }
 
     private CompletableFuture<List<Event>> newest(EventFilter.Builder filter) {
-        return history.newest(filter.build())
+        // Searches for the present have no bound, so that each continues the last one.
+        return history.newest(filter.build(), request.hasAt() ? state.revision() : Long.MAX_VALUE)
                 .thenApply(events -> events.stream()
                         .filter(event -> event.getRevision() <= state.revision() && visibility.includes(event))
                         .toList());

@@ -31,6 +31,6 @@ final class PageToken {
             }
         }
         throw Rejection.invalid(
-                "page_token", token, "next_page_token of the page before, with the same namespace, or nothing");
+                "page_token", token, "the token of the previous page, with the same namespace, or none");
     }
 }

@@ -151,6 +151,10 @@ final class MessageJsonTest {
                 "2026-01-01T01:00:00 01:00",
                 "2025-12-31 19:00:00-05",
                 "2026-01-01T00:00Z",
+                "2026-01-01 01:00:00 +0100",
+                "2026-01-01 01:00:00  0100",
+                "2025-12-31 19:00:00 -0500",
+                "2026-01-01T01:00:00,000000000+01:00",
             })
     void timesAreReadAsLibrariesWriteThem(String time) {
         assertThat(read("{\"at\":\"" + time + "\"}", LookupRequest.getDefaultInstance())
