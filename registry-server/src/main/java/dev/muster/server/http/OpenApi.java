@@ -71,7 +71,8 @@ final class OpenApi {
         JsonObject document = new JsonObject();
         document.addProperty("openapi", "3.1.0");
         document.add("info", info);
-        document.add("servers", JsonParser.parseString("[{\"url\": \"/\"}]"));
+        // Relative to /v1/openapi.json, so that the path of a reverse proxy is kept.
+        document.add("servers", JsonParser.parseString("[{\"url\": \"..\"}]"));
         document.add("security", JsonParser.parseString(SECURITY));
         document.add("paths", paths);
         document.add("components", components);
