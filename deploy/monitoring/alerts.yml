@@ -71,7 +71,7 @@ groups:
           summary: "{{ $labels.instance }} ({{ $labels.job }}) has another registry than {{ $value }} of the other members."
           description: >-
             A node has bad memory, a bad disk or a defect. The node that differs from the majority ends, and joins with an empty
-            disk when it is started again. See 'Nodes that begin anew' in the manual.
+            disk when it is started again. See 'Nodes that rejoin without data' in the manual.
 
       # A node ends when its disk is full.
       - alert: MusterDiskAlmostFull

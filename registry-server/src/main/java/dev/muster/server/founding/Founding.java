@@ -239,8 +239,10 @@ public final class Founding {
             if (answer.getClusterId().isEmpty() && !answer.getBackup().equals(backup)) {
                 throw new StorageException(
                         Kind.UNUSABLE,
-                        "node " + node + " was given " + (answer.getBackup().isEmpty() ? "no" : "another") + " backup, "
-                                + self.node() + " was given " + (backup.isEmpty() ? "none" : "one")
+                        "the nodes start from different data: " + self.node() + " has "
+                                + (backup.isEmpty() ? "no" : "a")
+                                + " restored backup, and node " + node + " has "
+                                + (answer.getBackup().isEmpty() ? "none" : backup.isEmpty() ? "one" : "another one")
                                 + "; empty their data folders and restore the same backup into each of them");
             }
         });

@@ -102,7 +102,8 @@ final class FoundingTest {
             peers.answers("h3:1", given(theirs, "n3"));
             assertThatThrownBy(() -> new Founding(folder, PEERS, peers, messages::add).decide())
                     .isInstanceOf(StorageException.class)
-                    .hasMessageContaining("node n3 was given " + (theirs.isEmpty() ? "no backup" : "another backup"))
+                    .hasMessageContaining(
+                            "has a restored backup, and node n3 has " + (theirs.isEmpty() ? "none" : "another one"))
                     .hasMessageContaining("restore the same backup into each of them");
         }
         assertThat(folder.identity().phase()).isEqualTo(Identity.Phase.FORMATTED);

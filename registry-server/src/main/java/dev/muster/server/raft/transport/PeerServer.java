@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.transport;
 
+import dev.muster.server.replica.Failures;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -8,7 +9,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -136,7 +136,7 @@ public final class PeerServer implements Closeable {
                 connection.write(kind, message);
             } else {
                 connection.refuse(
-                        String.valueOf(failure instanceof CompletionException ? failure.getCause() : failure));
+                        failure == null ? "no reply" : Failures.unwrap(failure).toString());
             }
         } catch (IOException e) {
             LOG.debug("a reply did not reach its peer: {}", e.toString());
