@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.muster.client.Change;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
+import dev.muster.testing.TestNode;
 import dev.muster.tests.console.ConsolePages.Page;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,6 +61,7 @@ final class ConsolePagesTest {
                                 new Page("services/default/huge/huge-1", "Drain"),
                                 new Page("hosts?host=10.1.0.1", "1,000 instances are registered here, and maybe more")))
                 .toList();
+        String axe = read(AXE);
         for (Page page : pages) {
             Browser browser = open(cluster, page, PHONE_WIDTH);
             JsonObject size = browser.evaluate("""
@@ -77,6 +80,8 @@ final class ConsolePagesTest {
             assertThat(size.get("bytes").getAsInt()).as(page.address()).isLessThanOrEqualTo(MAX_BYTES);
             assertThat(size.get("rows").getAsInt()).as(page.address()).isLessThanOrEqualTo(MAX_ROWS);
             assertThat(size.get("width").getAsInt()).as(page.address()).isLessThanOrEqualTo(PHONE_WIDTH);
+            browser.evaluate(axe);
+            assertThat(violations(browser)).as(page.address()).isEmpty();
         }
     }
 
@@ -114,6 +119,67 @@ final class ConsolePagesTest {
         assertThat(violations(browser)).as("light").isEmpty();
         browser.preferColors("dark");
         assertThat(violations(browser)).as("dark").isEmpty();
+    }
+
+    /** Here the warnings are added to the answers of the node. */
+    @Test
+    void similarWarningsAreOneMessage(TestCluster cluster) throws Exception {
+        ConsolePages.fill(cluster);
+        Browser browser = open(cluster, ConsolePages.ALL.get(0), PHONE_WIDTH);
+        browser.evaluate("""
+            (() => {
+              const late = (i) => `many answers to n1 from n${i} at host-${i}:7441 (Raft) have been late for ${i} s`;
+              const warnings = [...[2, 3, 4, 5, 6, 7].map(late), 'the certificate expires in 3 days'];
+              const original = window.fetch;
+              window.fetch = async (url, options) => {
+                const response = await original(url, options);
+                if (!String(url).includes('v1/cluster')) {
+                  return response;
+                }
+                const answer = await response.json();
+                answer.nodes[0].status.warnings = warnings;
+                return Response.json(answer);
+              };
+              return true;
+            })()\
+            """);
+        browser.awaitText("5 similar messages");
+        assertThat(browser.text()).containsOnlyOnce("have been late").contains("the certificate expires");
+        browser.evaluate("document.querySelector('.finding details').open = true");
+        browser.awaitText("from n7 at host-7:7441");
+        browser.evaluate(read(AXE));
+        assertThat(violations(browser)).isEmpty();
+    }
+
+    @Test
+    void updatesSayWhatTheyChanged(TestCluster cluster) throws Exception {
+        TestNode node = cluster.node(1);
+        String path = "/v1/services/changed/a";
+        String instance = "{\"endpoints\":[{\"name\":\"http\",\"protocol\":\"http\",\"host\":\"%s\",\"port\":80}]%s}";
+        String registered = ConsoleTest.send(node, "PUT", path, instance.formatted("10.0.0.1", ""));
+        JsonElement incarnation =
+                JsonParser.parseString(registered).getAsJsonObject().get("incarnation");
+        ConsoleTest.send(node, "PUT", path, instance.formatted("10.0.0.2", ",\"supersedes\":" + incarnation));
+        ConsoleTest.send(node, "PATCH", path, "{\"weight\":50}");
+        ConsoleTest.send(node, "PATCH", path, "{\"metadata\":{\"team\":\"orders\"}}");
+        ConsoleTest.send(node, "PATCH", path, "{\"status\":\"draining\"}");
+
+        Browser browser = open(cluster, new Page("events?service=changed", "status: up → draining"), PHONE_WIDTH);
+        browser.awaitText("metadata team: none → orders");
+        browser.awaitText("weight: 100 → 50");
+        browser.click("What changed?");
+        browser.awaitText("endpoint http: http://10.0.0.1:80 → http://10.0.0.2:80");
+        browser.evaluate(read(AXE));
+        assertThat(violations(browser)).isEmpty();
+    }
+
+    @Test
+    void theNameOfANodeLeadsToItsDetails(TestCluster cluster) throws Exception {
+        ConsolePages.fill(cluster);
+        Browser browser = open(cluster, ConsolePages.ALL.get(0), PHONE_WIDTH);
+        browser.click(cluster.node(1).name());
+        browser.awaitText(cluster.node(1).endpoint());
+        browser.awaitText("Open its console");
     }
 
     @Test

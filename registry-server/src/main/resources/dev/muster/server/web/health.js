@@ -8,6 +8,7 @@ const MAX_LEADER_CHANGES = 3;
 /**
  * Returns all findings, the most important one first. Each has a level, a sentence, and the next step if there is one.
  * The level "note" does not affect the cluster yet. `leaderChanges` is their number in the last 15 minutes.
+ * A finding that stands for several has the sentences of the others in `similar`.
  */
 export function findings(nodes, leaderChanges) {
   const majority = Math.floor(nodes.length / 2) + 1;
@@ -16,7 +17,7 @@ export function findings(nodes, leaderChanges) {
   const serving = answering.filter(({ status }) => status.ready);
   const isLed = serving.some(({ status }) => status.role === 'leader');
   const spare = serving.length - majority;
-  const problems = answering.flatMap(({ node, status }) => [
+  const allProblems = answering.flatMap(({ node, status }) => [
     ...(isLed && !status.ready ? [notReady(node, status)] : []),
     ...(status.grey ? [degraded(node, status)] : []),
     // All others report a node that is down, which is not a second problem.
@@ -24,9 +25,11 @@ export function findings(nodes, leaderChanges) {
       .filter((port) => answering.some((other) => other.node === port.node))
       .map((port) => unreachable(node, port)),
   ]);
-  const notes = answering.flatMap(({ node, status }) =>
+  const allNotes = answering.flatMap(({ node, status }) =>
     status.warnings.map((warning) => ({ level: 'note', text: `${node}: ${warning}` })),
   );
+  const problems = grouped(allProblems, nodes);
+  const notes = grouped(allNotes, nodes);
   if (answering.length < majority) {
     return [noMajority(silent, answering, majority), ...problems, ...notes];
   }
@@ -39,6 +42,22 @@ export function findings(nodes, leaderChanges) {
     return [noLeader(), ...all, ...notes];
   }
   return [...(all.length ? all : [healthy(nodes, spare)]), ...notes];
+}
+
+/** Combines findings that differ only in nodes, addresses and numbers. Their `kind` stays the same while the numbers change. */
+function grouped(all, nodes) {
+  const names = new Set(nodes.map(({ node }) => node));
+  const isFixed = (word) => !/\d/.test(word) && !names.has(word.replace(/[:;,.]$/, ''));
+  const groups = new Map();
+  for (const finding of all) {
+    const kind = finding.text.split(' ').filter(isFixed).join(' ');
+    if (groups.has(kind)) {
+      groups.get(kind).similar.push(finding.text);
+    } else {
+      groups.set(kind, { ...finding, kind, similar: [] });
+    }
+  }
+  return [...groups.values()];
 }
 
 const tolerance = (spare) => `${spare > 0 ? count(spare, 'node') : 'no further node'} can fail without an outage`;

@@ -2,7 +2,7 @@
 /** The nodes of the cluster, what each reports, and changes of the leader. */
 import { write } from './api.js';
 import { html } from './html.js';
-import { Action, Level, Literal } from './parts.js';
+import { Action, Level, Link, Literal } from './parts.js';
 import { consoleAt, isProxied } from './route.js';
 import { Table } from './table.js';
 import { count, duration } from './text.js';
@@ -22,16 +22,19 @@ function State({ status }) {
     : html`<${Level} level="warn">${status.ready ? 'degraded' : 'does not serve'}<//>`;
 }
 
-/** The names of the nodes, with links to their consoles. */
-const name = (nodes) => ({
+/** On other pages, the name of a node leads to this one. */
+const name = (isLink) => ({
   title: 'Node',
   style: 'name',
-  cell: ({ node, address }) =>
-    isProxied(nodes)
-      ? html`<${Literal} text=${node} />`
-      : html`<a href=${consoleAt(address)}><${Literal} text=${node} /></a>`,
+  cell: ({ node }) => (isLink ? html`<${Link} to=${['nodes']} text=${node} />` : html`<${Literal} text=${node} />`),
 });
-const ADDRESS = { title: 'Address', cell: ({ address }) => html`<${Literal} text=${address} />` };
+const address = (nodes) => ({
+  title: 'Address',
+  cell: ({ address }) => html`<div>
+    <${Literal} text=${address} />
+    ${!isProxied(nodes) && html`<div><a href=${consoleAt(address)}>Open its console</a></div>`}
+  </div>`,
+});
 const ROLE = { title: 'Role', cell: ({ status }) => status?.role };
 const STATE = { title: 'State', cell: State };
 
@@ -74,7 +77,7 @@ const ACTION = {
 
 export const NodeTable = ({ nodes, actions }) => html`<${Table}
   label="Nodes"
-  columns=${[name(nodes), ROLE, STATE, behind(nodes), ...used(nodes), ...(actions ? [ADDRESS, ACTION] : [])]}
+  columns=${[name(!actions), ROLE, STATE, behind(nodes), ...used(nodes), ...(actions ? [address(nodes), ACTION] : [])]}
   rows=${nodes}
   keyOf=${({ node }) => node}
 />`;

@@ -21,10 +21,17 @@ function Navigation({ pages, current }) {
   return html`<nav aria-label="Pages">${Object.entries(pages).map(item)}</nav>`;
 }
 
-const Finding = ({ level, text, next, detail }) => html`<li class="finding">
+const Finding = ({ level, text, next, detail, similar = [] }) => html`<li class="finding">
   <${Level} level=${level}><${Literal} text=${text} /><//>
   ${next && html`<span class="hint">Next: ${next}</span>`}
   ${detail && html`<span class="hint"><${Literal} text=${detail} /></span>`}
+  ${
+    similar.length > 0 &&
+    html`<details class="hint">
+      <summary>${count(similar.length, 'similar message')}</summary>
+      ${similar.map((each) => html`<p><${Literal} text=${each} /></p>`)}
+    </details>`
+  }
 </li>`;
 
 /** All nodes serve the same page. */
@@ -52,7 +59,7 @@ function judge({ nodes, leaderChanges, error }) {
 
 function Health(cluster) {
   const found = judge(cluster);
-  const items = (findings) => findings.map((finding) => html`<${Finding} key=${finding.text} ...${finding} />`);
+  const items = (findings) => findings.map((finding) => html`<${Finding} key=${finding.kind ?? finding.text} ...${finding} />`);
   const more = found.slice(MAX_OPEN_FINDINGS);
   return html`<section aria-label="Health" aria-live="polite">
     <ul class="health">${items(found.slice(0, MAX_OPEN_FINDINGS))}</ul>
