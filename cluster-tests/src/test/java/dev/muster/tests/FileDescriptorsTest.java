@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
+import dev.muster.testing.Workload;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -20,22 +21,37 @@ import org.junit.jupiter.api.Test;
 @ClusterTest(nodes = 1)
 final class FileDescriptorsTest {
     private static final int HTTP_PORT_OFFSET = 2;
+    private static final int DNS_PORT_OFFSET = 3;
+    private static final int LIMIT = 1_024;
+
+    /** Less than the time after which a port closes an idle connection. */
+    private static final int REFUSAL_MILLIS = 4_000;
 
     @Test
-    void idleHttpConnectionsLeaveEnoughForTheLog(TestCluster cluster) throws IOException, InterruptedException {
+    void idleConnectionsToAllPortsLeaveEnoughForTheLog(TestCluster cluster) throws IOException, InterruptedException {
         TestNode node = cluster.awaitLeader();
-        long limit = 2 * openFiles(node);
-        limitFiles(node, limit);
+        int monitoring = cluster.sparePort();
+        node.stop();
+        node.set("dns=on");
+        node.set("http.monitoring=127.0.0.1:" + monitoring);
+        node.restart();
+        Workload writers = cluster.startWriters(1).awaitMore(1);
+        limitFiles(node, LIMIT);
         List<Socket> idle = new ArrayList<>();
         try {
-            for (int i = 0; i < limit; i++) {
-                idle.add(new Socket(InetAddress.getLoopbackAddress(), node.port() + HTTP_PORT_OFFSET));
+            for (int port :
+                    List.of(node.port() + HTTP_PORT_OFFSET, monitoring, node.port() + DNS_PORT_OFFSET, node.port())) {
+                for (int i = 0; i <= LIMIT / 2; i++) {
+                    idle.add(new Socket(InetAddress.getLoopbackAddress(), port));
+                }
+                Socket last = idle.get(idle.size() - 1);
+                last.setSoTimeout(REFUSAL_MILLIS);
+                assertThat(last.getInputStream().read())
+                        .as("port %d closes it", port)
+                        .isEqualTo(-1);
             }
-            Socket last = idle.get(idle.size() - 1);
-            last.setSoTimeout(10_000);
-            assertThat(last.getInputStream().read()).as("the node closes it").isEqualTo(-1);
-            assertThat(openFiles(node)).isLessThan(limit * 9 / 10);
-            cluster.startWriters(1).awaitMore(10).stop();
+            assertThat(openFiles(node)).isLessThan(LIMIT * 9 / 10);
+            writers.awaitMore(10).stop();
         } finally {
             for (Socket each : idle) {
                 each.close();

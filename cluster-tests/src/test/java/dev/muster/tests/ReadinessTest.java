@@ -4,12 +4,20 @@ package dev.muster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.Change;
 import dev.muster.client.NodeStatus;
+import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TcpProxy.Direction;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +26,8 @@ import org.junit.jupiter.api.Test;
 @ClusterTest(badNetwork = true)
 final class ReadinessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final String TARGETS = "/v1/prometheus/services";
 
     @Tag("long")
     @Test
@@ -54,5 +64,51 @@ final class ReadinessTest {
                         status -> status.filter(NodeStatus::ready).isPresent())
                 .orElseThrow();
         assertThat(first.appliedIndex()).isGreaterThanOrEqualTo(committed);
+    }
+
+    @Tag("long")
+    @Test
+    void discoveryIsAnsweredFromTheMomentWhenANodeHasCaughtUp(TestCluster cluster) throws Exception {
+        TestNode leader = cluster.awaitLeader();
+        TestNode wiped = cluster.followers().get(0);
+        TestNode survivor = cluster.followers().get(1);
+        cluster.client()
+                .writeDirect(Change.register(ServiceInstance.of("scraped", "a").endpoint("metrics", "10.0.0.1", 9100)));
+        long committed = leader.status().commitIndex();
+        await().atMost(TIMEOUT).until(survivor::status, status -> status.ready() && status.appliedIndex() >= committed);
+
+        wiped.kill();
+        leader.kill();
+        await("the majority is lost")
+                .atMost(TIMEOUT)
+                .until(() -> !survivor.status().ready());
+        assertThat(get(survivor, TARGETS).body())
+                .as("the first request to a node that had caught up")
+                .contains("10.0.0.1:9100");
+
+        survivor.pause();
+        wiped.wipe();
+        wiped.start();
+        await("the empty node waits for its peers, and is ready for Kubernetes")
+                .atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> get(wiped, "/readyz").statusCode() == 200);
+        assertThat(get(wiped, TARGETS).statusCode()).isEqualTo(503);
+
+        survivor.resume();
+        await("the empty node takes calls")
+                .atMost(TIMEOUT)
+                .until(() -> wiped.findStatus().isPresent());
+        HttpResponse<String> early = get(wiped, TARGETS);
+        assertThat(early.statusCode()).as(early.body()).isEqualTo(503);
+
+        leader.restart();
+        wiped.awaitReady();
+        assertThat(get(wiped, TARGETS).body()).contains("10.0.0.1:9100");
+    }
+
+    private static HttpResponse<String> get(TestNode node, String path) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + (node.port() + 2) + path);
+        return HTTP.send(HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(), BodyHandlers.ofString());
     }
 }

@@ -13,6 +13,7 @@ import dev.muster.server.config.ServerConfig;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.Statuses;
+import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.rpc.LocalClients;
 import dev.muster.server.rpc.RpcServer;
 import dev.muster.server.rpc.access.LocalCaller;
@@ -62,6 +63,7 @@ final class Bridges implements AutoCloseable {
         try {
             DnsPort port = DnsPort.open(
                     new InetSocketAddress(address.host(), address.port()),
+                    FileDescriptors.DNS_PORT::maxConnections,
                     client -> clients.client(new LocalCaller(client, "", null, null)));
             LOG.info("the DNS port is open at {}", address);
             return Optional.of(port);

@@ -22,6 +22,7 @@ import dev.muster.server.raft.Fatal;
 import dev.muster.server.raft.RaftGroupConfig;
 import dev.muster.server.raft.RaftOptions;
 import dev.muster.server.raft.RaftReplica;
+import dev.muster.server.replica.CatchUp;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.rpc.LocalClients;
 import dev.muster.server.rpc.RpcConfig;
@@ -75,6 +76,7 @@ public final class MusterServer implements AutoCloseable {
     private final EventLoop loop = new ThreadEventLoop("reports", this::taskFailed);
     private final NodeReports reports;
     private final NodeHealth health = new NodeHealth();
+    private final CatchUp catchUp = new CatchUp();
     private final NodeMetrics metrics = new NodeMetrics(Version.CURRENT);
     private final RpcServer rpc;
     private final Founding founding;
@@ -113,7 +115,7 @@ public final class MusterServer implements AutoCloseable {
                 new HostPort(rpc.address().getAddress().getHostAddress(), rpc.port()));
         NodeProbes probes =
                 new NodeProbes(health, config.peers().size() > 1, folder::identity, () -> Optional.ofNullable(replica));
-        LocalClients clients = new LocalClients(rpc, () -> Optional.ofNullable(replica), probes);
+        LocalClients clients = new LocalClients(rpc, catchUp);
         this.bridges = Bridges.open(config, rpc, clients);
         warnings.addAll(bridges.warnings());
         this.http = HttpPorts.open(config, tls, rpc, calls, metrics.page(), probes, bridges.http(), clients);
@@ -192,6 +194,7 @@ public final class MusterServer implements AutoCloseable {
         awaitEpoch(identity.clusterId(), started);
         health.setMember(identity.phase() == Identity.Phase.MEMBER);
         services = RegistryServices.start(started, rpc, calls, eventHistoryOptions(), this::taskFailed);
+        catchUp.follow(started, () -> health.notReady(started).isEmpty(), loop);
         founding.join(started::isVoter);
         health.setMember(true);
         monitorMembership(folder.identity(), started);

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,12 +50,15 @@ public final class DnsPort implements AutoCloseable {
 
     private final EventLoopGroup thread =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("muster-dns", true), NioIoHandler.newFactory());
+    private final IntSupplier maxConnections;
     private final DnsResponder responder;
     private final InetSocketAddress address;
     /** Confined to the thread. */
     private int connections;
 
-    private DnsPort(InetSocketAddress address, Function<String, BridgeCaller> callers) throws IOException {
+    private DnsPort(InetSocketAddress address, IntSupplier maxConnections, Function<String, BridgeCaller> callers)
+            throws IOException {
+        this.maxConnections = maxConnections;
         this.responder = new DnsResponder(callers, new SplittableRandom());
         Channel tcp = bind(new ServerBootstrap()
                 .group(thread)
@@ -75,10 +79,13 @@ public final class DnsPort implements AutoCloseable {
     /**
      * Opens the port.
      *
+     * @param maxConnections the number of connections for which the process has file descriptors
      * @param callers returns the client with this IP address, which has no credentials
      */
-    public static DnsPort open(InetSocketAddress address, Function<String, BridgeCaller> callers) throws IOException {
-        return new DnsPort(address, callers);
+    public static DnsPort open(
+            InetSocketAddress address, IntSupplier maxConnections, Function<String, BridgeCaller> callers)
+            throws IOException {
+        return new DnsPort(address, maxConnections, callers);
     }
 
     private Channel bind(ChannelFuture binding) throws IOException {
@@ -125,7 +132,7 @@ public final class DnsPort implements AutoCloseable {
     private final class Connection extends ChannelInitializer<SocketChannel> {
         @Override
         protected void initChannel(SocketChannel connection) {
-            if (connections == MAX_CONNECTIONS) {
+            if (connections >= Math.min(MAX_CONNECTIONS, maxConnections.getAsInt())) {
                 var unused = connection.close();
                 return;
             }

@@ -66,7 +66,9 @@ final class DnsPortTest {
     @BeforeEach
     void open() throws IOException {
         port = DnsPort.open(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), address -> States.reader(() -> state));
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                () -> Integer.MAX_VALUE,
+                address -> States.reader(() -> state));
         client = new DnsClient(port.port());
     }
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
-import dev.muster.server.metrics.CatchUp;
-import dev.muster.server.metrics.Probes;
+import dev.muster.server.replica.CatchUp;
 import java.util.Map;
 
 /** Passes requests on as soon as the node has caught up since its start. Thread-safe. */
@@ -10,8 +9,8 @@ final class AfterCatchUp implements Router.Handler {
     private final CatchUp catchUp;
     private final Router.Handler handler;
 
-    AfterCatchUp(Probes probes, Router.Handler handler) {
-        this.catchUp = new CatchUp(probes);
+    AfterCatchUp(CatchUp catchUp, Router.Handler handler) {
+        this.catchUp = catchUp;
         this.handler = handler;
     }
 

@@ -30,19 +30,17 @@ public final class HttpPort implements AutoCloseable {
     static final int MAX_HEADER_BYTES = 16 * 1024;
 
     private static final int MAX_CONNECTIONS = 10_000;
-    /** This port uses at most a quarter of the file descriptors. */
-    private static final int DESCRIPTOR_PARTS = 4;
-
     private static final long STOP_MILLIS = 400;
 
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("muster-http", true), NioIoHandler.newFactory());
     private final InetSocketAddress address;
 
-    private HttpPort(InetSocketAddress address, ChannelInitializer<SocketChannel> initializer) throws IOException {
+    private HttpPort(InetSocketAddress address, FileDescriptors share, ChannelInitializer<SocketChannel> initializer)
+            throws IOException {
         ChannelFuture bound = new ServerBootstrap()
                 .group(thread)
-                .channelFactory(() -> new BoundedServerChannel(HttpPort::maxConnections))
+                .channelFactory(() -> new BoundedServerChannel(() -> Math.min(MAX_CONNECTIONS, share.maxConnections())))
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(initializer)
@@ -59,13 +57,15 @@ public final class HttpPort implements AutoCloseable {
     /**
      * Opens the port.
      *
+     * @param share limits the number of connections
      * @param hosts the host names under which clients reach the node
      * @param router answers the requests
      */
-    public static HttpPort open(InetSocketAddress address, NodeTls tls, Collection<String> hosts, Router router)
+    public static HttpPort open(
+            InetSocketAddress address, FileDescriptors share, NodeTls tls, Collection<String> hosts, Router router)
             throws IOException {
         OriginCheck rules = new OriginCheck(hosts);
-        return new HttpPort(address, new ChannelInitializer<>() {
+        return new HttpPort(address, share, new ChannelInitializer<>() {
             @Override
             protected void initChannel(SocketChannel connection) {
                 RequestTimeout timeout = new RequestTimeout();
@@ -92,9 +92,5 @@ public final class HttpPort implements AutoCloseable {
     @Override
     public void close() {
         var unused = thread.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private static int maxConnections() {
-        return Math.min(MAX_CONNECTIONS, FileDescriptors.maxConnections(DESCRIPTOR_PARTS));
     }
 }

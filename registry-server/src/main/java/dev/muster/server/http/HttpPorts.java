@@ -7,6 +7,7 @@ import dev.muster.server.config.ServerConfig;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
 import dev.muster.server.peer.PeerCalls;
+import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.rpc.LocalClients;
 import dev.muster.server.rpc.RpcServer;
 import dev.muster.server.tls.NodeTls;
@@ -61,18 +62,25 @@ public final class HttpPorts implements AutoCloseable {
                     calls::status,
                     metrics,
                     probes,
+                    clients.catchUp(),
                     new BridgeRoutes(bridges, clients));
-            ports.open(config.listenHttp(), tls, hosts, all);
+            ports.open(config.listenHttp(), FileDescriptors.HTTP_PORT, tls, hosts, all);
         }
         config.http()
                 .monitoring()
-                .ifPresent(address -> ports.open(address, NodeTls.OFF, hosts, HttpRoutes.monitoring(metrics, probes)));
+                .ifPresent(address -> ports.open(
+                        address,
+                        FileDescriptors.MONITORING_PORT,
+                        NodeTls.OFF,
+                        hosts,
+                        HttpRoutes.monitoring(metrics, probes)));
         return ports;
     }
 
-    private void open(HostPort address, NodeTls tls, Collection<String> hosts, Router router) {
+    private void open(HostPort address, FileDescriptors share, NodeTls tls, Collection<String> hosts, Router router) {
         try {
-            HttpPort port = HttpPort.open(new InetSocketAddress(address.host(), address.port()), tls, hosts, router);
+            HttpPort port =
+                    HttpPort.open(new InetSocketAddress(address.host(), address.port()), share, tls, hosts, router);
             ports.add(port);
             LOG.info("an HTTP port is open at {}", new HostPort(address.host(), port.port()));
         } catch (IOException e) {

@@ -4,6 +4,7 @@ package dev.muster.server.http;
 import com.google.common.base.Suppliers;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
+import dev.muster.server.replica.CatchUp;
 import dev.muster.server.rpc.LocalCalls;
 import dev.muster.v1.StatusResponse;
 import io.netty.handler.codec.http.HttpMethod;
@@ -16,19 +17,6 @@ import java.util.function.Supplier;
 
 /** Creates the routers of the HTTP ports. */
 public final class HttpRoutes {
-    /** The state of a node that does not exist. */
-    private static final Probes NO_NODE = new Probes() {
-        @Override
-        public List<Check> live() {
-            return List.of();
-        }
-
-        @Override
-        public List<Check> ready() {
-            return List.of();
-        }
-    };
-
     private HttpRoutes() {}
 
     /**
@@ -45,8 +33,9 @@ public final class HttpRoutes {
             Function<String, CompletableFuture<StatusResponse>> status,
             MetricsPage metrics,
             Probes probes,
+            CatchUp catchUp,
             Router.Handler otherPaths) {
-        List<ApiRoute> api = api(new RegistryCalls(calls), status, probes);
+        List<ApiRoute> api = api(new RegistryCalls(calls), status, catchUp);
         // Created for the first reader, because it would delay the start of the node.
         Supplier<Response> openApi = Suppliers.memoize(() -> Response.json(OpenApi.document(api, version)));
         List<Router.Route> routes = new ArrayList<>(MonitoringRoutes.create(metrics, probes));
@@ -64,13 +53,13 @@ public final class HttpRoutes {
                     api(
                             new RegistryCalls(none),
                             address -> CompletableFuture.failedFuture(new IllegalStateException("no node")),
-                            NO_NODE),
+                            new CatchUp()),
                     version);
         }
     }
 
     private static List<ApiRoute> api(
-            RegistryCalls registry, Function<String, CompletableFuture<StatusResponse>> status, Probes probes) {
+            RegistryCalls registry, Function<String, CompletableFuture<StatusResponse>> status, CatchUp catchUp) {
         List<ApiRoute> api = new ArrayList<>(ApiRoutes.create(registry));
         api.add(ApiRoute.plain(
                 "/v1/cluster",
@@ -78,7 +67,7 @@ public final class HttpRoutes {
                 Map.of(),
                 ClusterRoute::schema,
                 new ClusterRoute(registry, status)));
-        api.addAll(PrometheusTargets.routes(registry, probes));
+        api.addAll(PrometheusTargets.routes(registry, catchUp));
         return api;
     }
 

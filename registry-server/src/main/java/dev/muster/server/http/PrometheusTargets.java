@@ -7,7 +7,7 @@ import com.google.gson.JsonParser;
 import dev.muster.config.HostPort;
 import dev.muster.server.config.Ports;
 import dev.muster.server.http.json.JsonSchema;
-import dev.muster.server.metrics.Probes;
+import dev.muster.server.replica.CatchUp;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Consistency;
 import dev.muster.v1.Endpoint;
@@ -52,7 +52,7 @@ final class PrometheusTargets {
         this.namespace = parameter(exchange, "namespace", "");
     }
 
-    static List<ApiRoute> routes(RegistryCalls calls, Probes probes) {
+    static List<ApiRoute> routes(RegistryCalls calls, CatchUp catchUp) {
         return List.of(
                 ApiRoute.plain(
                         "/v1/prometheus/services",
@@ -64,7 +64,7 @@ final class PrometheusTargets {
                                 "only services of this namespace"),
                         PrometheusTargets::schema,
                         new AfterCatchUp(
-                                probes,
+                                catchUp,
                                 (exchange, variables) -> new PrometheusTargets(calls, exchange).readServices(""))),
                 ApiRoute.plain(
                         "/v1/prometheus/nodes",
@@ -72,7 +72,7 @@ final class PrometheusTargets {
                         Map.of(),
                         PrometheusTargets::schema,
                         new AfterCatchUp(
-                                probes,
+                                catchUp,
                                 (exchange, variables) -> calls.unary(
                                         ClusterGrpc.getMembersMethod(),
                                         MembersRequest.getDefaultInstance(),

@@ -5,33 +5,29 @@ import com.google.protobuf.Message;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.View;
 import dev.muster.core.RegistryState;
-import dev.muster.server.metrics.CatchUp;
-import dev.muster.server.metrics.Probes;
+import dev.muster.server.replica.CatchUp;
 import dev.muster.server.replica.Replica;
-import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.server.rpc.access.LocalReads;
-import dev.muster.v1.Reason;
 import io.grpc.MethodDescriptor;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /** Gives the clients of bridges access to this node. Thread-safe. */
 public final class LocalClients {
     private final LocalCalls calls;
     private final LocalReads reads;
-    private final Supplier<Optional<Replica>> replica;
     private final CatchUp catchUp;
 
-    /** {@code replica} returns an empty value until the replica of the node has started. */
-    public LocalClients(RpcServer rpc, Supplier<Optional<Replica>> replica, Probes probes) {
+    /**
+     * Clients are refused until the node has caught up. From then on they receive its state however old it is: without an
+     * answer, many programs find no service at all.
+     */
+    public LocalClients(RpcServer rpc, CatchUp catchUp) {
         this.calls = rpc.localCalls();
         this.reads = rpc.localReads();
-        this.replica = replica;
-        this.catchUp = new CatchUp(probes);
+        this.catchUp = catchUp;
     }
 
     /** Returns the access of a client. */
@@ -44,16 +40,9 @@ public final class LocalClients {
         return client(Caller.current().toLocal());
     }
 
-    /**
-     * Returns the replica if the node has caught up since its start. From then on clients receive its state however old it is:
-     * without an answer, many programs find no service at all.
-     */
-    private Replica caughtUp() {
-        catchUp.check();
-        return replica.get()
-                .filter(started -> !started.state().clusterId().isEmpty())
-                .orElseThrow(() ->
-                        ReplicaException.of(Reason.REASON_UNAVAILABLE, "this node has no state yet; ask another one"));
+    /** Knows whether the node has a state that clients may read. */
+    public CatchUp catchUp() {
+        return catchUp;
     }
 
     private final class Client implements BridgeCaller {
@@ -77,12 +66,12 @@ public final class LocalClients {
 
         @Override
         public RegistryState state() {
-            return caughtUp().state();
+            return catchUp.replica().state();
         }
 
         @Override
         public CompletableFuture<RegistryState> stateAt(long revision) {
-            Replica started = caughtUp();
+            Replica started = catchUp.replica();
             return started.awaitRevision(revision)
                     .orTimeout(LocalCalls.TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                     .thenApply(reached -> started.state());

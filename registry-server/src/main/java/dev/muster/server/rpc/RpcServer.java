@@ -90,8 +90,6 @@ public final class RpcServer implements AutoCloseable {
 
     private static final int CANCELLED_CALLS_SECONDS = 2;
     private static final int REPLY_THREADS = 2;
-    /** Clients use at most half of the file descriptors. */
-    private static final int DESCRIPTOR_PARTS = 2;
 
     private static final long HANDSHAKE_SECONDS = 5;
     private static final long KEEPALIVE_SECONDS = 15;
@@ -371,7 +369,7 @@ public final class RpcServer implements AutoCloseable {
         methods.add(new PeerService(node.peers(), null, unary), tls.nodesOnly(), callers);
         return NettyServerBuilder.forAddress(config.address(), tls.clientPort())
                 .channelFactory(() -> new BoundedServerChannel(
-                        () -> Math.min(config.maxConnections(), FileDescriptors.maxConnections(DESCRIPTOR_PARTS))))
+                        () -> Math.min(config.maxConnections(), FileDescriptors.CLIENT_PORT.maxConnections())))
                 .bossEventLoopGroup(acceptor)
                 .workerEventLoopGroup(connections)
                 .directExecutor()

@@ -8,10 +8,12 @@ import dev.muster.bridge.consul.ConsulBridge;
 import dev.muster.bridge.eureka.EurekaBridge;
 import dev.muster.core.RegistryState;
 import dev.muster.server.metrics.MetricsPage.Page;
-import dev.muster.server.metrics.Probes;
+import dev.muster.server.replica.CatchUp;
 import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.rpc.LocalClients;
 import dev.muster.server.rpc.TestNode;
+import dev.muster.server.task.FakeEventLoop;
 import dev.muster.server.tls.NodeTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +27,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A node whose HTTP port has all bridges. */
@@ -39,17 +40,8 @@ final class BridgedPort implements AutoCloseable {
     private final HttpPort port;
 
     BridgedPort() throws IOException {
-        Probes probes = new Probes() {
-            @Override
-            public List<Check> live() {
-                return List.of();
-            }
-
-            @Override
-            public List<Check> ready() {
-                return List.of(new Check("cluster", ready, "as the test says"));
-            }
-        };
+        CatchUp catchUp = new CatchUp();
+        catchUp.follow(node.replica, () -> ready, new FakeEventLoop());
         Changes changes = new Changes();
         node.replica.addListener(new ReplicaListener() {
             @Override
@@ -59,6 +51,7 @@ final class BridgedPort implements AutoCloseable {
         });
         port = HttpPort.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                FileDescriptors.HTTP_PORT,
                 NodeTls.OFF,
                 List.of(),
                 HttpRoutes.all(
@@ -66,10 +59,11 @@ final class BridgedPort implements AutoCloseable {
                         "1.0",
                         address -> CompletableFuture.failedFuture(new IOException("no route to " + address)),
                         accept -> new Page("text/plain", new byte[0]),
-                        probes,
+                        new NoProbes(),
+                        catchUp,
                         new BridgeRoutes(
                                 List.of(new EurekaBridge(), new ConsulBridge(changes)),
-                                new LocalClients(node.server, () -> Optional.of(node.replica), probes))));
+                                new LocalClients(node.server, catchUp))));
     }
 
     /** Registers an instance through the API of this registry. */

@@ -10,7 +10,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.server.metrics.MetricsPage.Page;
 import dev.muster.server.metrics.Probes;
+import dev.muster.server.replica.CatchUp;
+import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.rpc.TestNode;
+import dev.muster.server.task.FakeEventLoop;
 import dev.muster.server.tls.NodeTls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -65,8 +68,11 @@ final class HttpApiTest {
                 return List.of(new Check("disk", true, "takes writes"), new Check("leader", ready, "none is known"));
             }
         };
+        CatchUp catchUp = new CatchUp();
+        catchUp.follow(node.replica, () -> ready, new FakeEventLoop());
         port = HttpPort.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                FileDescriptors.HTTP_PORT,
                 NodeTls.OFF,
                 List.of("muster.example", "muster_1"),
                 HttpRoutes.all(
@@ -75,6 +81,7 @@ final class HttpApiTest {
                         address -> CompletableFuture.failedFuture(new IOException("no route to " + address)),
                         accept -> new Page("text/plain", "up 1\n".getBytes(StandardCharsets.UTF_8)),
                         probes,
+                        catchUp,
                         Router.NOT_FOUND));
     }
 
@@ -466,6 +473,13 @@ final class HttpApiTest {
     @Test
     void theDocumentDescribesEachRoute() {
         JsonObject document = object(send("GET", "/v1/openapi.json", ""));
+        String server = document.getAsJsonArray("servers")
+                .get(0)
+                .getAsJsonObject()
+                .get("url")
+                .getAsString();
+        assertThat(URI.create("https://proxy.example/muster/v1/openapi.json").resolve(server))
+                .hasToString("https://proxy.example/muster/");
         JsonObject paths = document.getAsJsonObject("paths");
         assertThat(paths.keySet()).allSatisfy(path -> {
             assertThat(send("TRACE", path.replace("{", "").replace("}", ""), "").statusCode())

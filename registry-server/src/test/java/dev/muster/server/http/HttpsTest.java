@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.config.TlsMode;
+import dev.muster.server.replica.CatchUp;
+import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.rpc.TestNode;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.tls.TlsCredentials;
@@ -71,6 +73,7 @@ final class HttpsTest {
     private HttpPort open(TestNode node, TlsMode mode) throws IOException {
         return HttpPort.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                FileDescriptors.HTTP_PORT,
                 tls(mode),
                 List.of(),
                 HttpRoutes.all(
@@ -81,6 +84,7 @@ final class HttpsTest {
                             throw new UnsupportedOperationException();
                         },
                         new NoProbes(),
+                        new CatchUp(),
                         Router.NOT_FOUND));
     }
 
