@@ -3,10 +3,16 @@ package dev.muster.tests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.cli.InProcessCli;
+import dev.muster.client.Change;
+import dev.muster.client.MusterClient;
+import dev.muster.client.ServiceInstance;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +36,7 @@ final class UpgradeTest {
                 .setting("election.timeout=" + ELECTION_TIMEOUT)
                 .start()) {
             int previousLevel = cluster.node(1).status().supportedFeatureLevel();
+            explain(cluster);
             MixedLoad load = MixedLoad.start(cluster, previous);
             load.check();
             upgradeWhileLeadersAreKilled(cluster, load);
@@ -45,6 +52,21 @@ final class UpgradeTest {
             assertThat(result.diverged()).isEmpty();
             assertThat(result.duplicateNumbers()).isEmpty();
         }
+    }
+
+    /** The command of this release explains a lookup at nodes of the previous one. */
+    private static void explain(TestCluster cluster) {
+        ServiceInstance stays = ServiceInstance.of("explained", "stays").endpoint("http", "10.0.0.1", 80);
+        ServiceInstance left = ServiceInstance.of("explained", "left").endpoint("http", "10.0.0.2", 80);
+        MusterClient client = cluster.client();
+        client.writeAll(List.of(Change.register(stays), Change.register(left)));
+        client.writeDirect(Change.deregister(left.key()));
+
+        InProcessCli.Result result = InProcessCli.run(
+                Map.of(), "explain", "explained", "--endpoints=" + String.join(",", cluster.endpoints()));
+
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).containsPattern("(?i)left.*deregistered").containsPattern("(?i)stays.*is registered");
     }
 
     /** Upgrades the nodes one by one. Kills a leader of each release while a follower has the other release. */
