@@ -18,6 +18,8 @@ import org.jspecify.annotations.NullMarked;
 
 @AnalyzeClasses(packages = "dev.muster.keeper", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
+    private static final int MAX_USED_PACKAGES = 8;
+
     @ArchTest
     static final ArchRule keepersKnowOnlyThePublicClient = noClasses()
             .should()
@@ -59,6 +61,19 @@ final class ArchitectureTest {
             .doNotHaveSimpleName("package-info")
             .should()
             .haveModifier(JavaModifier.FINAL);
+
+    /** The package {@code keeper} composes a keeper, and {@code unit} the supervision of one unit. */
+    @ArchTest
+    static void otherPackagesUseFewOthers(JavaClasses all) {
+        JavaPackage root = all.getPackage("dev.muster.keeper");
+        assertThat(root.getSubpackagesInTree())
+                .filteredOn(each -> !each.getRelativeName().equals("unit"))
+                .isNotEmpty()
+                .allSatisfy(each -> assertThat(each.getPackageDependenciesFromThisPackage())
+                        .as(each.getName())
+                        .filteredOn(root.getSubpackagesInTree()::contains)
+                        .hasSizeLessThanOrEqualTo(MAX_USED_PACKAGES));
+    }
 
     @ArchTest
     static void everyPackageIsDescribedAndNullMarked(JavaClasses all) {

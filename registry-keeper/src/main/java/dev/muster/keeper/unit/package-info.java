@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state machine of a unit. It decides from events and the current time, without a clock, threads or I/O. Start
- * here: {@link dev.muster.keeper.unit.UnitStateMachine}.
+ * Supervises one unit, and composes the other packages for that. {@link dev.muster.keeper.unit.UnitStateMachine} decides
+ * without a clock, threads or I/O. Start here: {@link dev.muster.keeper.unit.UnitKeeper}, which executes its decisions.
  */
 @NullMarked
 package dev.muster.keeper.unit;
