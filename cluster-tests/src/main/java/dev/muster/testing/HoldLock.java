@@ -7,7 +7,7 @@ import dev.muster.client.MusterLock;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
-/** A test program that acquires a lock and holds it until it is lost. Prints {@code HELD token} and {@code LOST held}. */
+/** A test program that acquires a lock and holds it until it is lost. Prints {@code HELD token}, {@code LOST held} and {@code RELEASED}. */
 public final class HoldLock {
     private HoldLock() {}
 
@@ -22,6 +22,8 @@ public final class HoldLock {
         lock.onLost(lost::countDown);
         lost.await();
         System.out.println("LOST " + lock.isHeld());
+        lock.close();
+        System.out.println("RELEASED");
         new CountDownLatch(1).await();
     }
 }

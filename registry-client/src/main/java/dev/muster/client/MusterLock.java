@@ -36,6 +36,12 @@ public interface MusterLock extends AutoCloseable {
     boolean isHeld();
 
     /**
+     * Returns how long {@link #isHeld} stays true if no further renewal succeeds, unless an operator releases the lock. Zero if the
+     * lock is not held. Use it as the timeout of a step that must not outlast the lock.
+     */
+    Duration remainingTime();
+
+    /**
      * Adds a listener that runs once when the lock is lost, but not on {@link #close}. If it is lost already, the listener runs at
      * once. Listeners run on the client's callback thread. That thread can be late on a busy machine, {@link #isHeld} is not.
      *
@@ -59,7 +65,7 @@ public interface MusterLock extends AutoCloseable {
 
     /**
      * Releases the lock. Waits for the registry at most for the request timeout. If there is no answer, the registry releases the
-     * lock after its ttl. Calling this method again has no effect.
+     * lock after its ttl. So it does with a lock that was lost for lack of renewals. Calling this method again has no effect.
      */
     @Override
     void close();

@@ -4,6 +4,8 @@ package dev.muster.tests.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.Change;
+import dev.muster.client.InstanceKey;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterLock;
 import dev.muster.testing.ClusterTest;
@@ -28,7 +30,7 @@ final class LockTest {
 
     @Test
     void lockOfAKilledProcessIsFreeAfterItsTtl(TestCluster cluster) {
-        JavaChild first = startHolder(cluster, "killed");
+        JavaChild first = startHolder(cluster, "killed", TTL);
         CompletableFuture<MusterLock> next = next(cluster, "killed");
 
         first.kill();
@@ -45,7 +47,7 @@ final class LockTest {
     @Tag("long")
     @Test
     void pausedHolderHasLostTheLockWhenItContinues(TestCluster cluster) {
-        JavaChild first = startHolder(cluster, "paused");
+        JavaChild first = startHolder(cluster, "paused", TTL);
         CompletableFuture<MusterLock> next = next(cluster, "paused");
 
         first.pause();
@@ -54,10 +56,25 @@ final class LockTest {
 
         first.awaitOutput("LOST false", SOON);
         assertThat(lock.token()).isGreaterThan(token(first));
+        assertThat(lock.isHeld()).isTrue();
+        lock.close();
+    }
+
+    @Tag("long")
+    @Test
+    void lateReleaseDoesNotFreeTheLockOfTheNextHolder(TestCluster cluster) {
+        JavaChild first = startHolder(cluster, "taken", Duration.ofMinutes(5));
+
+        first.pause();
+        cluster.client().writeDirect(Change.deregister(new InstanceKey("locks", "taken", "holder")));
+        MusterLock lock = next(cluster, "taken").join();
+        first.resume();
+
+        first.awaitOutput("RELEASED", SOON);
         assertThat(cluster.client().locks())
                 .as("the older process has not released the lock of the newer one")
                 .anySatisfy(held -> {
-                    assertThat(held.lock()).isEqualTo("paused");
+                    assertThat(held.lock()).isEqualTo("taken");
                     assertThat(held.token()).isEqualTo(lock.token());
                 });
         assertThat(lock.isHeld()).isTrue();
@@ -76,12 +93,12 @@ final class LockTest {
         assertThat(lock.isHeld()).isFalse();
     }
 
-    private static JavaChild startHolder(TestCluster cluster, String lock) {
+    private static JavaChild startHolder(TestCluster cluster, String lock, Duration ttl) {
         JavaChild holder = JavaChild.start(
                 cluster.folder(),
                 "lock-" + lock,
                 HoldLock.class.getName(),
-                List.of(String.join(",", cluster.endpoints()), lock, Long.toString(TTL.toMillis())));
+                List.of(String.join(",", cluster.endpoints()), lock, Long.toString(ttl.toMillis())));
         cluster.closedWithCluster(holder::kill);
         holder.awaitOutput("HELD", SOON);
         return holder;

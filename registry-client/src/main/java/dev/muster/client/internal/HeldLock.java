@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A lock with a lease of its own. The registry releases the lock one ttl after it has received the last renewal. This class counts
  * it as lost two thirds of the ttl after that renewal was <em>sent</em>, on the monotonic clock, so it is lost here before it
- * is free there.
+ * is free there. The holder has the last third to end its work, so a lock that is lost in this way is not released.
  *
  * <p>{@link #keepFor} moves the lock to a lease that nobody renews. The methods of {@link MusterLock} are thread-safe, the rest is
  * confined to the event loop.
@@ -61,8 +61,8 @@ final class HeldLock implements MusterLock {
     /** The time of the loop's clock until which the lock is kept; null while it is renewed instead. */
     private volatile @Nullable Long keptUntil;
 
-    /** Whether a restore has begun a new epoch. The number of the lease may then belong to another client. */
-    private boolean restored;
+    /** Whether the lease is left to expire, and not revoked. */
+    private boolean abandoned;
 
     /**
      * Creates a lock that the registry has granted.
@@ -110,7 +110,12 @@ final class HeldLock implements MusterLock {
 
     @Override
     public boolean isHeld() {
-        return !ended && loop.nanoTime() - heldUntil < 0;
+        return !remainingTime().isZero();
+    }
+
+    @Override
+    public Duration remainingTime() {
+        return ended ? Duration.ZERO : Duration.ofNanos(Math.max(0, heldUntil - loop.nanoTime()));
     }
 
     @Override
@@ -146,6 +151,8 @@ final class HeldLock implements MusterLock {
         long sent = loop.nanoTime();
         Duration remaining = Duration.ofNanos(end - sent);
         long leaseEnd = Math.min(end, sent + LONGEST_LEASE.toNanos());
+        // Until the registry confirms the move, the lock may be under either lease.
+        heldUntil = Math.min(heldUntil, leaseEnd);
         Futures.whenDone(
                 registration.moveToLease(remaining.plus(remaining.dividedBy(CLOCK_DRIFT))),
                 (moved, failure) -> loop.execute(() -> {
@@ -154,8 +161,9 @@ final class HeldLock implements MusterLock {
                         kept.completeExceptionally(notHeld());
                         return;
                     }
-                    // After another failure the lock may be under either lease.
-                    heldUntil = failure == null ? leaseEnd : Math.min(heldUntil, leaseEnd);
+                    if (failure == null) {
+                        heldUntil = leaseEnd;
+                    }
                     checkTime();
                     keepLater(end);
                     if (failure == null) {
@@ -241,13 +249,14 @@ final class HeldLock implements MusterLock {
         if (ended) {
             return;
         }
-        long remaining = heldUntil - loop.nanoTime();
-        if (remaining > 0) {
-            loop.schedule(Duration.ofNanos(remaining), this::checkTime);
-        } else if (isKept()) {
+        long now = loop.nanoTime();
+        Long end = keptUntil;
+        if (heldUntil - now > 0) {
+            loop.schedule(Duration.ofNanos(heldUntil - now), this::checkTime);
+        } else if (end != null && end - now <= 0) {
             tellLoss();
         } else {
-            lose("no node has renewed it in time");
+            abandon("no node has renewed it in time");
         }
     }
 
@@ -269,9 +278,14 @@ final class HeldLock implements MusterLock {
         return holder.listing().incarnation() == registration.incarnation();
     }
 
+    /** In the new epoch, the number of the lease may belong to another client. */
     private void loseToRestore() {
-        restored = true;
-        lose("the registry was restored from a backup");
+        abandon("the registry was restored from a backup");
+    }
+
+    private void abandon(String reason) {
+        abandoned = true;
+        lose(reason);
     }
 
     private void lose(String reason) {
@@ -293,7 +307,7 @@ final class HeldLock implements MusterLock {
         ending = true;
         view.close();
         onEnd.accept(this);
-        if (restored) {
+        if (abandoned) {
             released.complete(null);
         } else {
             Futures.whenDone(registration.end(), (answer, failure) -> released.complete(null));

@@ -118,15 +118,7 @@ final class LockElection implements Election {
             return;
         }
         CompletableFuture<Void> lost = new CompletableFuture<>();
-        var unused = acquired.onLost(() -> {
-            try {
-                candidate.onLost();
-            } finally {
-                lost.complete(null);
-            }
-        });
-        CompletableFuture<Void> work =
-                CompletableFuture.runAsync(() -> candidate.onElected(acquired.token()), executor);
+        CompletableFuture<Void> work = CompletableFuture.runAsync(() -> lead(acquired, lost), executor);
         Futures.whenDone(work, (nothing, failure) -> {
             if (failure != null) {
                 LOG.warn("the candidate of the election {} failed; this process resigns for now", name, failure);
@@ -137,5 +129,21 @@ final class LockElection implements Election {
         Futures.whenDone(
                 CompletableFuture.allOf(work, lost),
                 (nothing, failure) -> loop.schedule(failure == null ? Duration.ZERO : PAUSE, this::takePart));
+    }
+
+    /** Runs on the thread of the election, which may start late. The candidate learns nothing of a lock that is lost by then. */
+    private void lead(MusterLock acquired, CompletableFuture<Void> lost) {
+        if (!acquired.isHeld()) {
+            lost.complete(null);
+            return;
+        }
+        var unused = acquired.onLost(() -> {
+            try {
+                candidate.onLost();
+            } finally {
+                lost.complete(null);
+            }
+        });
+        candidate.onElected(acquired.token());
     }
 }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,15 +79,18 @@ class HeldLockTest {
         };
 
         muster.loop.skip(TTL.multipliedBy(2).dividedBy(3).minusMillis(1));
+        assertThat(lock.remainingTime()).isEqualTo(Duration.ofMillis(1));
         assertThat(lock.isHeld()).isTrue();
         muster.loop.skip(Duration.ofMillis(1));
         assertThat(lock.isHeld()).isFalse();
 
         muster.loop.advance(Duration.ofMillis(1));
         done(lost);
-        assertThat(FakeNode.take(node.revokedLeases, "end of the lease")).isEqualTo(LEASE);
+        // The last third of the ttl is the time in which the holder ends its work.
+        assertThatNothingIsRevoked();
     }
 
+    /** After a restore another client can have a lease with the same number. */
     @Test
     void renewalAfterARestoreEndsTheLockAndNoLease() {
         acquire();
@@ -185,6 +189,23 @@ class HeldLockTest {
     }
 
     @Test
+    void shorterTimeAppliesBeforeTheRegistryHasAnswered() {
+        acquire();
+        AtomicBoolean heldAfterTheShorterTime = new AtomicBoolean(true);
+        node.grantLease =
+                request -> GrantLeaseResponse.newBuilder().setLease(LEASE + 1).build();
+        node.register = request -> {
+            muster.loop.skip(Duration.ofSeconds(1));
+            heldAfterTheShorterTime.set(lock.isHeld());
+            return RegisterResponse.newBuilder().setIncarnation(5).build();
+        };
+
+        lock.keepFor(Duration.ofSeconds(1));
+
+        assertThat(heldAfterTheShorterTime).isFalse();
+    }
+
+    @Test
     void lockOfAnotherProcessCannotBeKept() {
         acquire();
         node.grantLease =
@@ -201,7 +222,6 @@ class HeldLockTest {
         done(lost);
     }
 
-    /** After a restore another client can have a lease with the same number. */
     private void assertThatNothingIsRevoked() {
         assertThat(lock.isHeld()).isFalse();
         lock.close();
