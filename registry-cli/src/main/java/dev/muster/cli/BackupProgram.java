@@ -18,7 +18,9 @@ final class BackupProgram {
      */
     static void run(Path program, Path backup, Duration time) {
         String name = "--then " + program;
-        try (CommandGroup group = CommandGroup.start(List.of(program.toString(), backup.toString()), Map.of())) {
+        List<String> command = List.of(program.toString(), backup.toString());
+        // The deadline of the group is later, so that this method ends the program and can tell why.
+        try (CommandGroup group = CommandGroup.start(command, Map.of(), time.multipliedBy(2))) {
             if (!group.ends(time)) {
                 throw new CliException(
                         ExitCode.ERROR,

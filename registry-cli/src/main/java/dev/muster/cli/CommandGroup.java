@@ -2,7 +2,7 @@
 package dev.muster.cli;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -13,16 +13,18 @@ import java.util.stream.Stream;
 
 /**
  * A command with everything that it starts: a process group of its own. The group ends with this object, and also if this process is
- * killed. Thread-safe.
+ * killed, or is paused beyond a deadline. Thread-safe.
  *
- * <p>A small shell script, the guard, sends the signals to the group, since Java can only reach single processes. When its input ends,
- * for whatever reason, it kills the group and waits for its end, for at most a second: the first process of a container may never
- * collect processes that have ended.
+ * <p>A small shell script, the guard, sends the signals to the group, since Java can only reach single processes. Each line of its
+ * input has the seconds until the deadline, and may have a signal. When its input ends, for whatever reason, or at the deadline, it
+ * kills the group and waits for its end, for at most a second: the first process of a container may never collect processes that have
+ * ended.
  */
 final class CommandGroup implements AutoCloseable {
     private static final String GUARD = """
             exec 2>/dev/null
-            while read -r signal; do kill -s "$signal" -- "-$0"; done
+            seconds=$1
+            while read -r -t "$seconds" seconds signal; do [ -z "$signal" ] || kill -s "$signal" -- "-$0"; done
             kill -s KILL -- "-$0"
             tries=0
             while [ $tries -lt 100 ] && kill -s 0 -- "-$0"; do sleep 0.01; tries=$((tries + 1)); done
@@ -31,25 +33,29 @@ final class CommandGroup implements AutoCloseable {
     private final Process command;
     private final Process guard;
 
-    private CommandGroup(Process command, Process guard) {
+    /** When the guard kills the group, as {@link System#nanoTime}. */
+    private long deadline;
+
+    private CommandGroup(Process command, Process guard, long deadline) {
         this.command = command;
         this.guard = guard;
+        this.deadline = deadline;
     }
 
-    /** Starts the command. It inherits the standard streams of this process. */
-    static CommandGroup start(List<String> command, Map<String, String> environment) {
+    /** Starts the command, which inherits the standard streams of this process. The deadline is {@code limit} from now. */
+    static CommandGroup start(List<String> command, Map<String, String> environment, Duration limit) {
+        long deadline = System.nanoTime() + limit.toNanos();
         try {
             ProcessBuilder builder = inNewGroup(command).inheritIO();
             builder.environment().putAll(environment);
             Process started = builder.start();
-            return new CommandGroup(
-                    started,
-                    inNewGroup(List.of("sh", "-c", GUARD, Long.toString(started.pid())))
-                            .start());
+            // With -p, bash ignores the start-up file and the options that the environment names.
+            List<String> guard = List.of("bash", "-pc", GUARD, Long.toString(started.pid()), secondsUntil(deadline));
+            return new CommandGroup(started, inNewGroup(guard).start(), deadline);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.ERROR,
-                    "the command cannot be started: " + e.getMessage() + "; see that setsid is installed",
+                    "the command cannot be started: " + e.getMessage() + "; see that setsid and bash are installed",
                     e);
         }
     }
@@ -65,14 +71,40 @@ final class CommandGroup implements AutoCloseable {
         return command.onExit().thenApply(Process::exitValue);
     }
 
+    /** Moves the deadline to {@code limit} from now. */
+    synchronized void killAfter(Duration limit) {
+        deadline = System.nanoTime() + limit.toNanos();
+        tellGuard("");
+    }
+
     /** Sends a signal to all processes of the group. */
     synchronized void signal(String name) {
+        tellGuard(name);
+    }
+
+    private void tellGuard(String signal) {
         try {
-            guard.getOutputStream().write((name + "\n").getBytes(StandardCharsets.US_ASCII));
+            String line = secondsUntil(deadline) + " " + signal + "\n";
+            guard.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));
             guard.getOutputStream().flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException("the guard of the command has ended", e);
+        } catch (IOException guardEnded) {
+            killWithoutGuard();
         }
+    }
+
+    /** Usually the guard has killed the group. If somebody has killed the guard instead, the command must not continue. */
+    private void killWithoutGuard() {
+        if (command.isAlive()) {
+            List<ProcessHandle> descendants = command.descendants().toList();
+            command.destroyForcibly();
+            descendants.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    /** At least a millisecond, because bash reads nothing with a timeout of 0. */
+    private static String secondsUntil(long deadline) {
+        long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
+        return BigDecimal.valueOf(millis, 3).toPlainString();
     }
 
     /** Returns whether the command ends within this time. */
@@ -90,11 +122,11 @@ final class CommandGroup implements AutoCloseable {
     public void close() {
         try {
             guard.getOutputStream().close();
-        } catch (IOException e) {
-            throw new UncheckedIOException("the guard of the command has ended", e);
-        } finally {
             guard.onExit().join();
-            command.onExit().join();
+        } catch (IOException guardEnded) {
+            // The input still has a line that the guard did not read.
         }
+        killWithoutGuard();
+        command.onExit().join();
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,6 +29,11 @@ import picocli.CommandLine.Parameters;
 final class LockCommand implements Callable<Integer> {
     /** The lock counts as lost after two thirds of the ttl. Half of the rest is for an orderly end of the command. */
     private static final int PARTS_FOR_THE_END = 6;
+
+    /** How often in one ttl the deadline of the command is moved. */
+    private static final int DEADLINES = 12;
+
+    private static final int KILLED = 128 + 9;
 
     private final Context context;
 
@@ -80,19 +86,35 @@ final class LockCommand implements Callable<Integer> {
         context.stop().passOn(signal -> {
             var unusedSignal = started.thenAccept(group -> group.signal(signal));
         });
+        Map<String, String> environment = Map.of("MUSTER_FENCING_TOKEN", Long.toString(lock.token()));
         try (CommandGroup group =
-                CommandGroup.start(command, Map.of("MUSTER_FENCING_TOKEN", Long.toString(lock.token())))) {
+                CommandGroup.start(command, environment, lock.remainingTime().plus(timeForTheEnd()))) {
             started.complete(group);
             CompletableFuture<Integer> exitCode = group.exitCode();
             var unused = lock.onLost(() -> lost.complete(null));
-            CompletableFuture.anyOf(exitCode, lost).join();
-            if (exitCode.isDone()) {
+            moveDeadline(group, lock, CompletableFuture.anyOf(exitCode, lost));
+            if (exitCode.isDone() && (lock.isHeld() || exitCode.join() != KILLED)) {
                 return exitCode.join();
             }
-            context.output().talk("the lock " + name + " is lost; the command is ended");
             group.signal("TERM");
-            group.ends(ttl.dividedBy(PARTS_FOR_THE_END));
+            context.output().talk("the lock " + name + " is lost; the command is ended");
+            group.ends(timeForTheEnd());
             return ExitCode.LOCK_LOST.number();
         }
+    }
+
+    /** Keeps the deadline of the command shortly after the end of the lock, so that it also ends if this process is paused. */
+    private void moveDeadline(CommandGroup group, MusterLock lock, CompletableFuture<Object> done) {
+        long interval = ttl.dividedBy(DEADLINES).toNanos();
+        for (Duration held = lock.remainingTime(); !held.isZero() && !done.isDone(); held = lock.remainingTime()) {
+            group.killAfter(held.plus(timeForTheEnd()));
+            CompletableFuture<Object> next =
+                    new CompletableFuture<>().completeOnTimeout("", interval, TimeUnit.NANOSECONDS);
+            CompletableFuture.anyOf(done, next).join();
+        }
+    }
+
+    private Duration timeForTheEnd() {
+        return ttl.dividedBy(PARTS_FOR_THE_END);
     }
 }

@@ -8,6 +8,7 @@ import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.LockHolder;
 import dev.muster.client.MusterClient;
+import dev.muster.client.MusterLock;
 import dev.muster.server.testing.MusterTestServer;
 import dev.muster.testing.Exit;
 import dev.muster.testing.JavaChild;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +101,24 @@ final class LockCommandTest {
 
         await().atMost(SOON).until(() -> processes.stream().noneMatch(LockCommandTest::isAlive));
         assertThat(client.locks().map(LockHolder::lock)).containsExactly("jobs");
+    }
+
+    @Tag("long")
+    @Test
+    void commandOfAPausedLockCommandEndsBeforeTheNextHolderBegins() throws IOException {
+        JavaChild lock = lock("paused", "--ttl", "6s", "jobs", "--", "sh", "-c", script());
+        List<Long> processes = processes();
+
+        lock.pause();
+        try (MusterLock next = client.lock("jobs", SOON)) {
+            assertThat(processes).noneMatch(LockCommandTest::isAlive);
+            lock.resume();
+
+            assertThat(lock.awaitExit(SOON).code()).isEqualTo(9);
+            assertThat(next.isHeld()).isTrue();
+        } finally {
+            lock.kill();
+        }
     }
 
     private JavaChild lock(String name, String... arguments) {
