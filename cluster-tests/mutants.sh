@@ -16,7 +16,7 @@ if [ "$#" -eq 0 ]; then
 fi
 
 run() {
-    (cd "$work/tree" && ./mvnw --quiet -Dquick "-P${profile:-slow}" --projects cluster-tests --also-make test \
+    (cd "$work/tree" && ./mvnw --quiet -Dquick --projects cluster-tests --also-make test \
         "-Dtest=$test" -Dsurefire.failIfNoSpecifiedTests=false)
 }
 
@@ -32,7 +32,6 @@ caught=0
 survived=""
 for name in "$@"; do
     test=$(sed -n 's/^test: //p' "$mutants/$name.patch")
-    profile=$(sed -n 's/^profile: //p' "$mutants/$name.patch")
     change
     if run >"$work/$name.log" 2>&1; then
         survived="$survived $name"

@@ -48,7 +48,7 @@ final class LockCommandTest {
     void commandGetsTheTokenAndItsExitCodeIsPassedOn() {
         JavaChild lock = lock("first", "jobs", "--", "sh", "-c", "echo token=$MUSTER_FENCING_TOKEN; exit 42");
 
-        assertThat(lock.awaitExit(SOON).code()).isEqualTo(42);
+        assertThat(lock.awaitExit(SOON).code()).as(lock.output()).isEqualTo(42);
         assertThat(lock.output()).containsPattern("token=[1-9][0-9]+");
         assertThat(client.locks()).isEmpty();
     }
