@@ -4,6 +4,10 @@ package dev.muster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import dev.muster.client.AccessAdmin;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
@@ -16,16 +20,43 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** The token of a running service expires, and an operator gives it another one. */
 @Timeout(120)
 @Tag("long")
 final class ExpiredTokenTest {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(40);
+    private static final String EXPIRED = "the token short of principal orders has expired";
+
+    private final Logger clients = (Logger) LoggerFactory.getLogger("dev.muster.client");
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
+    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+            if (event.getLevel().equals(Level.WARN)) {
+                warnings.add(event.getFormattedMessage());
+            }
+        }
+    };
+
+    @BeforeEach
+    void recordWarnings() {
+        appender.start();
+        clients.addAppender(appender);
+    }
+
+    @AfterEach
+    void endRecording() {
+        clients.detachAppender(appender);
+    }
 
     @Test
     void theServiceKnowsThatItIsNotRegisteredAndReturnsWithANewToken() {
@@ -56,6 +87,10 @@ final class ExpiredTokenTest {
                 assertExpired(registration.problem());
                 await().atMost(LONGEST_WAIT).until(() -> service.problem().isPresent());
                 assertExpired(service.problem());
+                await().atMost(LONGEST_WAIT)
+                        .untilAsserted(() -> assertThat(warnings)
+                                .anyMatch(line ->
+                                        line.startsWith("the registry refuses this client") && line.contains(EXPIRED)));
                 await().atMost(LONGEST_WAIT).until(() -> view.problem().isPresent());
                 assertExpired(view.problem());
                 await().atMost(LONGEST_WAIT)
@@ -79,7 +114,7 @@ final class ExpiredTokenTest {
     private static void assertExpired(Optional<MusterException> problem) {
         assertThat(problem).hasValueSatisfying(refusal -> {
             assertThat(refusal.reason()).isEqualTo(MusterException.Reason.UNAUTHENTICATED);
-            assertThat(refusal.detail()).contains("the token short of principal orders has expired");
+            assertThat(refusal.detail()).contains(EXPIRED);
         });
     }
 }

@@ -45,6 +45,10 @@ final class OverloadedMachineTest {
             cluster.nodes().forEach(Overload::begin);
             awaitLeaderThatStays(cluster, client);
 
+            await("the instance is listed while its holder runs")
+                    .atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> client.lookup("held").instances().size() == 1);
             holder.kill();
             await("the lease ends")
                     .atMost(LEASE.plus(PATIENCE))
