@@ -14,7 +14,7 @@ usage: hosts.sh COMMAND HOST... [OPTION...]
   status HOST...           shows the status of the nodes
   restart HOST...          restarts one node after the other: after a change of muster.yaml, after a change of a host's
                            address, or to install another release. Restarts a node only while the other nodes are a
-                           majority that serves; a cluster of one or two nodes does not serve while one restarts
+                           majority that serves, so two nodes need --at-once; a single node does not serve meanwhile
   add NEW HOST...          adds the host NEW to the cluster of HOST...
   remove LOST HOST...      removes the host LOST from the cluster; HOST... are the other hosts
   replace LOST NEW HOST...  replaces the host LOST by the host NEW; HOST... are the other hosts

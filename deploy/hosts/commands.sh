@@ -6,13 +6,15 @@
 up() {
   local host changed=''
   prepare
-  if [[ -n $backup ]]; then input=backup everywhere restore_backup -- "${hosts[@]}"; fi
+  if [[ -n $backup ]]; then input=backup everywhere restore_backup "$restore_mark" -- "${hosts[@]}"; fi
   configure "${hosts[@]}"
   everywhere start -- "${hosts[@]}"
   for host in "${hosts[@]}"; do changed+=$(<"$work/$host.out"); done
-  await_all ${changed:+check}
+  # With TLS that was set up by hand, this script may have no permission to register an instance.
+  if [[ -n $changed && -z $manual_tls ]]; then await_all check; else await_all; fi
   admit_keepers
   test_http_ports
+  remove_marks
   for host in "${hosts[@]}"; do
     if [[ ${fact[$host uses]:-$release} != "$release" && -z ${fact[$host packaged]:-} ]]; then
       say "$host has ${fact[$host uses]}; to change to $release, run: hosts.sh restart ${hosts[*]}"
@@ -34,6 +36,15 @@ report_packages() {
 }
 
 backup() { cat -- "$backup"; }
+
+# Removes the marks with which a restore or the addition of a host can be repeated, unless hosts were left out.
+remove_marks() {
+  local host marked=()
+  for host in "${hosts[@]}"; do
+    if [[ -n $backup${fact[$host unfinished]:-} ]]; then marked+=("$host"); fi
+  done
+  if ((${#absent[@]} == 0)); then everywhere mark_finished -- "${marked[@]}"; fi
+}
 
 # Says what was done. Hosts that did not answer are a failure, because they have to be done later.
 finish() {
@@ -112,7 +123,7 @@ restart() {
   local host apart=() idle=() unclear=() active=()
   prepare
   sort_hosts
-  if ((${#active[@]} > 0)); then require_enough_hosts; fi
+  if ((${#active[@]} + ${#unclear[@]} > 0)); then require_enough_hosts; fi
   restart_together always "${apart[@]}"
   restart_together unless-listening "${idle[@]}"
   # Some of these may not serve before all are restarted.
@@ -184,20 +195,17 @@ restart_one() {
   report "$1"
 }
 
-# The number of other nodes that have to serve while a node restarts: a majority, or the other one of two.
-needed_others() {
-  local count=${#members[@]}
-  echo $((count > 2 ? count / 2 + 1 : count - 1))
-}
-
+# Ends this script unless a majority can serve while each node restarts. A single node has no others to wait for.
 require_enough_hosts() {
-  local needed
-  needed=$(($(needed_others) + 1))
-  if ((${#hosts[@]} < needed)); then
+  local needed=$((${#members[@]} / 2 + 2))
+  if ((${#members[@]} == 2)); then
+    problem "a cluster of two nodes does not serve while one restarts (expected: three nodes or more); add a host" \
+      "first, or add --at-once, which interrupts the service"
+  elif ((${#members[@]} > 2 && ${#hosts[@]} < needed)); then
     problem "${#hosts[@]} of ${#members[@]} hosts answer, so the cluster does not serve while one of them restarts" \
-      "(expected: $needed); replace or remove ${absent[*]} first, or add --at-once, which interrupts the service"
-    stop_at_problems
+      "(expected: $needed); replace ${absent[*]} first, or add --at-once, which interrupts the service"
   fi
+  stop_at_problems
 }
 
 # Restarts nodes at the same time. Adds those to active that have joined the cluster meanwhile, and were left alone.
@@ -268,7 +276,11 @@ replace() {
 change_members() {
   local change=()
   prepare
-  if [[ -n $new ]]; then configure "$new"; fi
+  if [[ -n $new ]]; then
+    everywhere mark_unfinished add -- "$new"
+    fact["$new unfinished"]=add
+    configure "$new"
+  fi
   everywhere start -- "${hosts[@]}"
   if [[ $command == add ]]; then
     change=(add "${node[$new]}")
@@ -282,6 +294,7 @@ change_members() {
   fi
   configure "${hosts[@]}"
   await_all
+  remove_marks
   if [[ -n $lost ]]; then stop_lost; fi
   finish
 }
@@ -289,18 +302,21 @@ change_members() {
 # Stops the node of a host that has left the cluster, if the host answers.
 stop_lost() {
   together survey -- "$lost"
-  if ((${#failed[@]} == 0)); then
-    read_facts "$lost"
-    if ! has_left "$lost"; then
-      say "nothing is stopped on $lost, because it has no node that was a member of this cluster"
-      return
-    fi
-    together stop -- "$lost"
+  if ((${#failed[@]} > 0)); then
+    say "$lost does not answer. If it ever comes back, stop its node: hosts.sh down $lost"
+    return
   fi
+  read_facts "$lost"
+  if ! has_left "$lost"; then
+    say "nothing is stopped on $lost, because it has no node that was a member of this cluster"
+    return
+  fi
+  together stop -- "$lost"
   if ((${#failed[@]} == 0)); then
+    report "$lost"
     say "the node on $lost is stopped; its data stays"
   else
-    say "$lost does not answer. If it ever comes back, stop its node: hosts.sh down $lost"
+    say "$lost: not stopped: $(errors_of "$lost"). When the cause is removed, run: hosts.sh down $lost"
   fi
 }
 
@@ -324,6 +340,9 @@ renew() {
     problem "the cluster does not use TLS (expected: certificates to renew)"
   elif [[ $renewal == certificates ]] && is_replacing; then
     problem "the authority is being replaced (expected: first the end of that); run: hosts.sh renew --drop-old $(all_hosts)"
+  elif [[ $renewal == authority && -n $replaced && -e $tls/ca-key.pem ]] && ! is_replacing; then
+    problem "the last replacement of the authority has not ended on all hosts (expected: first the end of that, which" \
+      "also gives the new authority to hosts that missed it); run: hosts.sh renew --drop-old $(all_hosts)"
   elif [[ $renewal == drop-old && -z $replaced ]]; then
     problem "$tls has no authority that was replaced (expected: one, after hosts.sh renew --authority $(all_hosts))"
   elif [[ $renewal == drop-old && -z $at_once ]]; then
@@ -403,6 +422,7 @@ drop_authority() {
 
 down() {
   together stop -- "${hosts[@]}"
+  report "${hosts[@]}"
   for host in "${failed[@]}"; do say "$host: not stopped: $(errors_of "$host")"; done
   ((${#failed[@]} == 0)) || exit 1
   say "${#hosts[@]} nodes are stopped; their data stays in /var/lib/muster"

@@ -30,7 +30,11 @@ survey() {
     name=$(node_name)
     [[ -n $name && -n $(peers "$settings") ]] || echo "problem $settings has no lines \"node\" and \"peers\" (expected: both)"
     echo "node $name"
-    if grep -qF "$tls/ca.pem" "$settings"; then echo "tls yes"; fi
+    if has_installed_tls; then
+      echo "tls yes"
+    elif [[ $(tls_setting mode) =~ allow|prefer|require ]]; then
+      echo "manual-tls ${BASH_REMATCH[0]}"
+    fi
     if grep -qE '^http: *"?off' "$settings"; then echo "http off"; fi
     peers "$settings" | sed 's/^/member /'
     # The settings before their last change.
@@ -41,9 +45,10 @@ survey() {
   fi
   if [[ -e /var/lib/muster/restore ]]; then
     echo "restored yes"
-  elif [[ -n $(ls -A -I lost+found /var/lib/muster 2>/dev/null) ]]; then
+  elif holds_data; then
     echo "data /var/lib/muster"
   fi
+  if [[ -e $unfinished ]]; then echo "unfinished $(<"$unfinished")"; fi
   if [[ -e $tls/ca.pem ]]; then certificates_in "$tls/ca.pem" | sed 's/^/authority /'; fi
   echo "state $(node_state)"
 }
@@ -60,6 +65,16 @@ require_space() {
   read -r _ _ _ free _ < <(df -Pm -- "$folder" | tail -n 1)
   ((free >= $2)) || echo "problem $free MiB are free for $1 (expected: at least $2 MiB)"
 }
+
+holds_data() { [[ -n $(ls -A -I lost+found /var/lib/muster 2>/dev/null) ]]; }
+
+# Prints the value of the setting tls.KEY. usage: tls_setting KEY
+tls_setting() {
+  { entry tls "$settings"; entry "tls.$1" "$settings"; } | sed -nE "s/.*[ {,.]$1: *[\"']?([^\"',}[:space:]]*).*/\1/p"
+}
+
+# Whether the node uses the certificates that hosts.sh installs.
+has_installed_tls() { [[ $(tls_setting ca) == "$tls/ca.pem" ]]; }
 
 # Prints the name of this host's node.
 node_name() { sed -n 's/^node: *\([a-z0-9._-]*\).*/\1/p' "$settings"; }

@@ -11,6 +11,7 @@ put() {
   if [[ -e $2 && $(<"$2") == "$text" ]]; then return; fi
   if [[ -e $2 ]]; then cp -p -- "$2" "$2.old"; fi
   printf '%s\n' "$text" >"$2.new"
+  if [[ -e $2 ]]; then chown --reference="$2" -- "$2.new"; fi
   chmod "$1" "$2.new"
   mv "$2.new" "$2"
   echo "wrote $2"
@@ -35,14 +36,17 @@ write_settings() {
   fi
 }
 
-# Writes the manifest of the node for the keeper, and the file with which the host starts the keeper.
+# Writes the manifest of the node for the keeper, and the file with which the host starts the keeper. What an operator
+# has changed in these files stays.
 write_units() {
-  put 0644 "$manifest" < <(sed "s/:7440/:$(client_port)/" "$programs/conf/keeper/registry-node.yaml.example")
-  put 0644 /etc/profile.d/muster.sh <<TEXT
+  write_manifest
+  [[ -e /etc/profile.d/muster.sh ]] || put 0644 /etc/profile.d/muster.sh <<TEXT
 PATH=\$PATH:$home/bin
 if [ -r $tls/environment ]; then set -a; . $tls/environment; set +a; fi
 TEXT
-  if ! has_systemd; then
+  if has_systemd; then
+    write_keeper_unit
+  elif ! [[ -e /etc/muster/start-keeper ]]; then
     put 0755 /etc/muster/start-keeper <<TEXT
 #!/bin/sh
 # Starts the keeper in the background. Configure the host to call this at boot.
@@ -50,11 +54,44 @@ cd /
 if [ -e $tls/environment ]; then set -a; . $tls/environment; fi
 exec runuser -u muster -- $home/bin/muster keeper run --daemon
 TEXT
-  elif [[ -n $packaged ]]; then
-    rm -f /etc/systemd/system/muster-keeper.service # From before the package was installed.
-  else
-    put 0644 /etc/systemd/system/muster-keeper.service <"$programs/systemd/muster-keeper.service"
   fi
+}
+
+# Writes the manifest, or corrects the one that exists: its probe has to follow the address and the port of the node, and
+# with the default limits of release 0.1.0, the keeper ends a node that starts slowly.
+write_manifest() {
+  local example=$programs/conf/keeper/registry-node.yaml.example source=$manifest mode=0644 text key
+  if [[ -e $manifest ]]; then mode=$(stat -L -c %a -- "$manifest"); else source=$example; fi
+  text=$(sed -E 's/^ready: \{tcp: "[^"]*"}/ready: {tcp: "*:'"$(client_port)"'"}/' "$source")
+  for key in start restart; do
+    if [[ -n $(entry argv "$source") && -z $(entry "$key" "$source") ]]; then text+=$'\n'$(entry "$key" "$example"); fi
+  done
+  put "$mode" "$manifest" <<<"$text"
+  if [[ $text != *"$home/bin/muster"* ]]; then
+    echo "$manifest does not run $home/bin/muster, so the node does not change to the release that hosts.sh installs"
+  fi
+}
+
+# Installs the systemd unit of the keeper, unless an operator has edited it.
+write_keeper_unit() {
+  local file=/etc/systemd/system/muster-keeper.service shipped=$programs/systemd/muster-keeper.service
+  if [[ -e $file ]] && ! grep -qxF -- "$(cksum <"$file")" < <(shipped_units); then
+    echo "$file was edited and stays. To get the one of this release, move the changes to a drop-in file" \
+      "(systemctl edit muster-keeper), delete the file, and run: hosts.sh restart"
+  elif [[ -n $packaged ]]; then
+    rm -f -- "$file" # From before the package was installed.
+  else
+    put 0644 "$file" <"$shipped"
+  fi
+}
+
+# Prints the checksums of the keeper's unit in the releases 0.1.0 and 0.2.0, and in all releases on this host.
+shipped_units() {
+  local file
+  printf '%s\n' '3295714025 690' '3415969061 1417'
+  for file in /opt/muster*/systemd/muster-keeper.service; do
+    if [[ -e $file ]]; then cksum <"$file"; fi
+  done
 }
 
 new_settings() {

@@ -18,20 +18,54 @@ packaged=''
 if [[ -e /usr/lib/systemd/system/muster-keeper.service ]]; then packaged=yes programs=$home; fi
 settings=/etc/muster/muster.yaml
 manifests=/etc/muster/keeper
-# The manifest that runs the node. Who has installed it by hand may have chosen the name.
-manifest=$(grep -lsF -- "$settings" "$manifests"/*.yaml | head -n 1) || true
-manifest=${manifest:-$manifests/registry-node.yaml}
-unit=$(basename -- "$manifest" .yaml)
 tls=/etc/muster/tls
 keeper_data=/var/lib/muster-keeper
+# Names a command of hosts.sh that has begun to give this host data, so that it can be repeated after an interruption.
+unfinished=/etc/muster/unfinished
 ssh_address=${3:-}
 
-# Runs a command of Muster. With TLS it uses the certificate of the keepers, or the one that become_operator has set.
+# Prints the lines of a top-level key of a YAML file, without comments. usage: entry KEY FILE
+entry() {
+  local line inside=''
+  if ! [[ -r $2 ]]; then return; fi
+  while IFS= read -r line || [[ -n $line ]]; do
+    line=${line%%#*}
+    case $line in
+      "$1":*) inside=yes ;;
+      [!\ -]*) inside='' ;;
+    esac
+    if [[ -n $inside ]]; then printf '%s\n' "$line"; fi
+  done <"$2"
+}
+
+# Prints the manifest that runs the node. Who has installed it by hand may have chosen another name.
+find_manifest() {
+  local usual=$manifests/registry-node.yaml file words
+  if ! [[ -e $usual ]]; then
+    for file in "$manifests"/*.yaml; do
+      words=$(entry argv "$file" | tr -s "][,\"' \r\n-" ' ')
+      if [[ $words == */muster\ server\ * ]] && grep -qE -- "^[^#]*$settings" "$file"; then
+        echo "$file"
+        return
+      fi
+    done
+  fi
+  echo "$usual"
+}
+
+manifest=$(find_manifest)
+unit=$(basename -- "$manifest" .yaml)
+
+# Runs a command of Muster. With TLS it uses the certificate that become_operator has set, else that of the keepers. If
+# TLS was set up by hand, there is only that of the node, which is enough to read the status of the cluster.
+# shellcheck disable=SC2030 # The variables are for this command only.
 as_muster() (
-  if [[ -e $tls/environment && -z ${MUSTER_CERT:-} ]]; then
-    set -a
+  set -a
+  if [[ -z ${MUSTER_CERT:-} && -e $tls/environment ]]; then
     # shellcheck source=/dev/null
     source "$tls/environment"
+  elif [[ -z ${MUSTER_CERT:-} && $(tls_setting mode) == require ]]; then
+    MUSTER_CACERT=$(tls_setting ca) MUSTER_CERT=$(tls_setting cert) MUSTER_KEY=$(tls_setting key)
   fi
   exec runuser -u muster -- "$programs/bin/muster" "$@"
 )
@@ -39,12 +73,13 @@ as_muster() (
 # Makes later commands use the certificate of the person who runs hosts.sh, which is an archive on standard input. This
 # host has it only until the current call ends.
 become_operator() {
-  if ! [[ -e $tls/environment ]]; then return; fi
+  if ! has_installed_tls; then return; fi
   operator=$(mktemp -d -p /run)
   trap 'rm -rf -- "$operator"' EXIT
   tar -x --no-same-owner -C "$operator"
   chown -R muster "$operator"
   MUSTER_KEY=$(echo "$operator"/*-key.pem)
+  # shellcheck disable=SC2031 # as_muster sets its own only if these are missing.
   export MUSTER_CACERT=$tls/ca.pem MUSTER_CERT=${MUSTER_KEY%-key.pem}.pem MUSTER_KEY
 }
 
@@ -111,9 +146,14 @@ installed_release() {
   fi
 }
 
-# Prepares the empty data folder of the node for a start with the backup on standard input.
+mark_unfinished() { echo "$1" >"$unfinished"; }
+mark_finished() { rm -f -- "$unfinished"; }
+
+# Prepares the data folder of the node for a start with the backup on standard input, unless an interrupted run has done
+# that. usage: restore_backup MARK
 restore_backup() {
-  if [[ -e /var/lib/muster/restore ]]; then return; fi
+  mark_unfinished "$1"
+  if holds_data; then return; fi
   backup=$(mktemp -p "$keeper_data" backup.XXXXXX) # Not local, because the trap runs at the end of the call.
   trap 'rm -f -- "$backup"' EXIT
   cat >"$backup"
@@ -170,6 +210,12 @@ try_port() {
 start() {
   local pid=$keeper_data/keeper.pid
   if runs_without_keeper; then return; fi
+  # "stop" has disabled this unit, and the release of this host has no manifest in its place.
+  if ! [[ -e $manifest ]] && has_systemd && systemctl cat muster-server >/dev/null 2>&1; then
+    systemctl enable --quiet --now muster-server
+    echo "muster-server.service is started"
+    return
+  fi
   if ! keeper_runs || [[ $settings -nt $pid || $manifest -nt $pid ]]; then start_keeper; fi
   if [[ $(node_state) != listening ]]; then as_muster keeper start --no-wait "$unit"; fi
 }
@@ -187,7 +233,7 @@ start_keeper() {
     systemctl enable --quiet muster-keeper
     systemctl restart muster-keeper
   else
-    if keeper_runs; then end_keeper; fi
+    end_keeper
     /etc/muster/start-keeper >/dev/null 2>&1
   fi
   await 180 keeper_runs || { echo "the keeper accepts no commands after 180 s; see its log" >&2; return 1; }
@@ -209,7 +255,10 @@ restart() {
     echo listening
     return
   fi
-  if runs_without_keeper; then systemctl disable --quiet --now muster-server; fi
+  if runs_without_keeper; then
+    systemctl disable --quiet --now muster-server
+    echo "the keeper runs the node in place of muster-server.service; variables of that unit belong in $manifest"
+  fi
   restart_node
 }
 
@@ -227,20 +276,40 @@ restart_node() {
   fi
 }
 
-# Stops the node, and the keeper if it has no other manifest. All data stays.
+# Stops the node, and the keeper if it has no other manifest. Fails if the node still runs. All data stays.
 stop() {
-  if keeper_runs; then
-    as_muster keeper stop "$unit"
-    if [[ $(ls "$manifests"/*.yaml) == "$manifest" ]]; then end_keeper; fi
+  local pid
+  if runs_without_keeper || { has_systemd && systemctl --quiet is-enabled muster-server 2>/dev/null; }; then
+    systemctl disable --quiet --now muster-server
+  fi
+  if [[ -e $manifest ]]; then stop_unit; fi
+  # A node outlives its keeper. A node in a container has another file under the name of the settings.
+  pid=$(node_pid)
+  if [[ -n $pid && /proc/$pid/root$settings -ef $settings ]]; then
+    kill "$pid" || true
+    await 180 has_no_node || true
+  fi
+  has_no_node || { echo "the node still runs as process $(node_pid); stop it by hand" >&2; return 1; }
+}
+
+has_no_node() { [[ -z $(node_pid) ]]; }
+
+# Keeps the keeper from running the node.
+stop_unit() {
+  if keeper_runs; then as_muster keeper stop "$unit" >/dev/null; fi
+  if [[ $(ls "$manifests"/*.yaml) == "$manifest" ]]; then
+    end_keeper
+  elif ! keeper_runs; then
+    echo "the keeper does not run, and may start the node when it runs again; then repeat: hosts.sh down"
   fi
 }
 
-# Stops the running keeper.
+# Stops the keeper. Systemd then does not start it at boot either.
 end_keeper() {
   local pid
   if has_systemd; then
-    systemctl disable --quiet --now muster-keeper
-  else
+    if systemctl cat muster-keeper >/dev/null 2>&1; then systemctl disable --quiet --now muster-keeper; fi
+  elif keeper_runs; then
     read -r pid <"$keeper_data/keeper.pid"
     kill "$pid"
     await 30 has_ended "$pid"

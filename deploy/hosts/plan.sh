@@ -16,13 +16,13 @@ declare -A node endpoint
 declare -A moved
 # Hosts of the cluster that do not answer. "survey" takes them out of hosts.
 absent=()
-# Whether the nodes use TLS.
-secure=''
+# Whether the nodes use TLS with certificates that this script installs. If TLS was set up by hand, its mode.
+secure='' manual_tls=''
 # The certificates of the authorities in the folder $tls: those that are trusted, and those that "renew --authority" has
 # replaced. They are trusted, too, until "renew --drop-old".
 trusted='' replaced=''
-# Whether the nodes start with a backup.
-restoring=''
+# Whether the nodes start with a backup, and what identifies $backup in the fact "unfinished".
+restoring='' restore_mark=''
 # For commands that change the members: the host that leaves, its node, and the host that comes.
 lost='' leaving='' new=''
 # "peers" of all nodes, each "NODE=HOST:PORT NAME"; the endpoints of all nodes, and of those whose hosts answer.
@@ -224,9 +224,24 @@ was_member() {
 # Adds a member on $new to known, unless an interrupted run has done that. usage: put_in NAME, for a new node
 put_in() {
   local name=${fact[$new node]:-$1}
-  if member_on "$new" >/dev/null; then return; fi
+  if member_on "$new" >/dev/null && ! shares_name "$new"; then return; fi
+  if [[ -n ${fact[$new node]:-} && ${fact[$new unfinished]:-} != add ]]; then
+    problem "$new has the node $name, which is no member of this cluster; a removed node cannot join again (expected:" \
+      "a host without a node). Run: hosts.sh down $new. Then move /etc/muster/muster.yaml and the content of" \
+      "/var/lib/muster away on $new, and run this command again"
+    stop_at_problems
+  fi
   known+=$'\n'"$name=$(find_endpoint "$new") $(name_of "$new")"
   if [[ -z ${fact[$new node]:-} && -n ${fact[$new data]:-} ]]; then has_data "$new"; fi
+}
+
+# Whether the node of a host has the same name as that of another one.
+shares_name() {
+  local host
+  for host in "${hosts[@]}"; do
+    if [[ $host != "$1" && -n ${fact[$1 node]:-} && ${fact[$host node]:-} == "${fact[$1 node]}" ]]; then return; fi
+  done
+  return 1
 }
 
 # Prints a name that no node had: a removed node may come back, and its certificate may still exist.
@@ -267,16 +282,24 @@ plan() {
   list_members
 }
 
-# A restored backup founds a new cluster, for which each node needs it. With $backup, those without it get it.
+# A restored backup founds a new cluster, for which each node needs it. With $backup, those without it get it. A node
+# turns its backup into data when it starts, so only the mark of an interrupted run tells where the data came from.
 plan_restore() {
   local host without=()
   for host in "${hosts[@]}"; do
     if [[ -n ${fact[$host restored]:-} ]]; then restoring=yes; else without+=("$host"); fi
   done
   if [[ -n $backup ]]; then
-    restoring=yes
-    for host in "${without[@]}"; do
-      if [[ -n ${fact[$host data]:-} && -n ${fact[$host node]:-} ]]; then has_data "$host"; fi
+    restoring=yes restore_mark="restore $(cksum <"$backup")"
+    for host in "${hosts[@]}"; do
+      case ${fact[$host restored]:-}${fact[$host data]:-}:${fact[$host unfinished]:-} in
+        :* | *:"$restore_mark") ;;
+        *:restore\ *)
+          problem "$host: /var/lib/muster has another backup, from an interrupted run (expected: the same backup, or" \
+            "an empty folder); to begin anew, run \"hosts.sh down\" and move the data away"
+          ;;
+        /*) if [[ -n $known ]]; then has_data "$host"; fi ;;
+      esac
     done
   elif [[ -z $known && -n $restoring && ${#without[@]} -gt 0 ]]; then
     problem "${without[*]}: no restored backup in /var/lib/muster, as on other hosts (expected: on all, or on none);" \
@@ -367,7 +390,12 @@ plan_security() {
   if [[ -n $insecure ]]; then secure=''; fi
   for host in "${hosts[@]}"; do
     if [[ -n ${fact[$host node]:-} ]]; then installed=yes secure=${fact[$host tls]:-}; else fresh=yes; fi
+    manual_tls=${fact[$host manual-tls]:-$manual_tls}
   done
+  if [[ -n $manual_tls ]]; then
+    secure=''
+    refuse_certificates "$fresh"
+  fi
   if [[ -z $secure ]]; then
     require_plaintext
     return
@@ -380,6 +408,21 @@ plan_security() {
   elif [[ -n $trusted ]]; then
     require_own_folder
   fi
+}
+
+# With TLS that was set up by hand, this script can neither install certificates nor act as the operator. In the mode
+# "allow", nodes without certificates can still join. The argument tells whether a host gets a new node.
+refuse_certificates() {
+  local reason="TLS was set up by hand, so this script has no certificates for this cluster (expected: \"tls.ca\" is"
+  reason+=" /etc/muster/tls/ca.pem on all hosts)"
+  if [[ -n $renewal ]]; then
+    problem "$reason; run \"muster tls renew\", and copy the files to the hosts"
+  elif [[ $manual_tls != allow && -n $1$lost$new ]]; then
+    problem "$reason; install new nodes by hand, and change the members with \"muster members\""
+  else
+    return 0
+  fi
+  stop_at_problems
 }
 
 require_plaintext() {

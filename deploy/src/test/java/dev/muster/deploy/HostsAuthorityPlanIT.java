@@ -111,6 +111,30 @@ final class HostsAuthorityPlanIT extends SimulatedHosts {
     }
 
     @Test
+    void hostThatMissedBothCommandsGetsTheSameAuthorityAsTheOthers() throws Exception {
+        encryptedCluster();
+        Files.move(folder.resolve("gamma"), folder.resolve("gamma.off"));
+        assertThat(hosts("renew", "--authority", "alpha", "beta", "gamma").code())
+                .isEqualTo(5);
+        assertThat(hosts("renew", "--drop-old", "--at-once", "alpha", "beta", "gamma")
+                        .code())
+                .isEqualTo(5);
+        String authority = Files.readString(folder.resolve("tls/ca.pem"));
+        Files.move(folder.resolve("gamma.off"), folder.resolve("gamma"));
+
+        Result repeated = hosts("renew", "--authority", "alpha", "beta", "gamma");
+
+        assertThat(repeated.code()).as(repeated.text()).isEqualTo(3);
+        assertThat(repeated.text()).contains("run: hosts.sh renew --drop-old alpha beta gamma");
+        assertThat(hosts("renew", "--drop-old", "alpha", "beta", "gamma").code())
+                .isZero();
+        assertThat(folder.resolve("gamma-tls/ca.pem")).hasContent(authority);
+        assertThat(hosts("renew", "--authority", "alpha", "beta", "gamma").code())
+                .as("the next replacement")
+                .isZero();
+    }
+
+    @Test
     void lostFolderIsReplaced() throws Exception {
         encryptedCluster();
         String former = Files.readString(folder.resolve("tls/ca.pem"));

@@ -2,9 +2,11 @@
 package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +55,7 @@ final class HostsMembersIT {
         succeeds("add", BETA, ALPHA);
         assertThat(succeeds("add", GAMMA, ALPHA, BETA)).contains("3 nodes serve");
         succeeds("restart", ALPHA, BETA, GAMMA);
+        removedHostReturns();
         String endpoint = "[" + ALPHA + "]:7440";
         isDone(rack.muster("services", "register", "a/b", "--endpoint", "tcp://h:1", "--endpoints", endpoint));
         Path backup = folder.resolve("muster.backup");
@@ -64,13 +67,73 @@ final class HostsMembersIT {
             assertThat(left.code()).as(left.text()).isEqualTo(5);
             assertThat(left.text()).contains("left out: " + GAMMA);
         }
+        othersAreRestartedAtOnce();
         assertThat(succeeds("remove", GAMMA, ALPHA, BETA)).contains("2 nodes serve");
         succeeds("status", ALPHA, BETA);
+        isDone(rack.on("alpha", "systemctl stop muster-keeper"));
         succeeds("down", ALPHA, BETA);
+        assertThat(nodeOn("alpha") + nodeOn("beta")).isEmpty();
 
+        interruptRestore(backup);
         succeeds("up", DELTA, "--restore", backup.toString());
         Result restored = rack.muster("services", "get", "a", "--endpoints", "[" + DELTA + "]:7440");
         assertThat(restored.text()).contains("tcp://h:1");
+
+        tlsIsSetUpByHand();
+        installationIsRemoved();
+    }
+
+    private void removedHostReturns() throws Exception {
+        succeeds("remove", GAMMA, ALPHA, BETA);
+        assertThat(rack.hosts(Rack.DISTRIBUTION, "add", GAMMA, ALPHA, BETA).text())
+                .contains("has the node n3, which is no member");
+        succeeds("down", GAMMA);
+        isDone(rack.on("gamma", "rm -r /etc/muster/muster.yaml /var/lib/muster/*"));
+        assertThat(succeeds("add", GAMMA, ALPHA, BETA)).contains("3 nodes serve");
+    }
+
+    /** While gamma has no power. */
+    private void othersAreRestartedAtOnce() throws Exception {
+        String alpha = nodeOn("alpha");
+        String beta = nodeOn("beta");
+        Result restarted = rack.hosts(Rack.DISTRIBUTION, "restart", ALPHA, BETA, GAMMA, "--at-once");
+        assertThat(restarted.code()).as(restarted.text()).isEqualTo(5);
+        assertThat(restarted.text()).contains("2 nodes serve", "left out: " + GAMMA);
+        assertThat(nodeOn("alpha")).isNotEmpty().isNotEqualTo(alpha);
+        assertThat(nodeOn("beta")).isNotEmpty().isNotEqualTo(beta);
+    }
+
+    /** Ends hosts.sh when the node has turned the backup into its data. */
+    private void interruptRestore(Path backup) throws Exception {
+        Process script = rack.startHosts(Rack.DISTRIBUTION, "up", DELTA, "--restore", backup.toString());
+        String restored = "cd /var/lib/muster && test -e identity && ! test -e restore";
+        await().atMost(RackCluster.SOON).until(() -> rack.on("delta", restored).code() == 0);
+        List<ProcessHandle> connections = script.descendants().toList();
+        script.destroyForcibly();
+        connections.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private void tlsIsSetUpByHand() throws Exception {
+        isDone(rack.on(
+                "delta",
+                "cd /etc/muster && cp -p tls/ca.pem tls/n1*.pem . && rm -r tls && sed -i s,/tls/,/, muster.yaml"));
+        succeeds("restart", DELTA);
+        succeeds("status", DELTA);
+        assertThat(rack.hosts(Rack.DISTRIBUTION, "renew", DELTA).text()).contains("TLS was set up by hand");
+    }
+
+    /** With the commands of the manual. A new cluster then starts on the same host. */
+    private void installationIsRemoved() throws Exception {
+        isDone(rack.shell(Manual.commands("Remove an installation").get(0).replace("alpha beta gamma", "delta")));
+        assertThat(rack.on("delta", "pgrep java").text()).isEmpty();
+        succeeds("up", DELTA);
+        assertThat(isDone(rack.muster("services", "ls", "--write-out", "simple", "--endpoints", "[" + DELTA + "]:7440"))
+                        .lines())
+                .noneMatch(row -> List.of(row.split("[\t/]", -1)).contains("a"));
+    }
+
+    private String nodeOn(String host) throws Exception {
+        return rack.on(host, "pgrep -f dev.muster.server.Mai[n]").text();
     }
 
     private String succeeds(String... arguments) throws Exception {

@@ -197,6 +197,7 @@ final class HostsPlanIT extends SimulatedHosts {
                 .isZero();
         assertThat(calls("configure").get(0)).startsWith("delta configure n4 n1=alpha:7440\\ alpha n2=beta:7440");
         assertThat(calls("change_members")).containsExactly("alpha change_members add n4 ; exit");
+        assertThat(calls("mark_")).containsExactly("delta mark_unfinished add ; exit", "delta mark_finished ; exit");
 
         Files.delete(folder.resolve("calls"));
         Files.delete(folder.resolve("gamma"));
@@ -249,6 +250,84 @@ final class HostsPlanIT extends SimulatedHosts {
                         .code())
                 .isZero();
         assertThat(calls("restore_backup")).hasSize(2);
+    }
+
+    @Test
+    void interruptedRestoreIsCompletedWithTheSameBackupOnly() throws Exception {
+        Files.writeString(folder.resolve("first"), "content");
+        Files.writeString(folder.resolve("second"), "another");
+        String checksum = Script.run(folder, Map.of(), "sh", "-c", "cksum <first")
+                .text()
+                .strip();
+        cluster("state listening", "data /var/lib/muster", "unfinished restore " + checksum);
+
+        assertThat(hosts("up", "alpha", "beta", "gamma", "--restore", "second").text())
+                .contains("alpha: /var/lib/muster has another backup", "nothing was started or stopped");
+        Result repeated = hosts("up", "alpha", "beta", "gamma", "--restore", "first");
+        assertThat(repeated.code()).as(repeated.text()).isZero();
+        assertThat(calls("mark_finished")).hasSize(3);
+
+        cluster("state listening", "data /var/lib/muster");
+        assertThat(hosts("up", "alpha", "beta", "gamma", "--restore", "first").text())
+                .as("after its end")
+                .contains("alpha: /var/lib/muster has data", "nothing was started or stopped");
+    }
+
+    @Test
+    void removedHostIsAddedOnlyWithoutItsFormerNode() throws Exception {
+        cluster("state listening", "data /var/lib/muster");
+        String[] others = {"member n1=alpha:7440 alpha", "member n2=beta:7440 beta"};
+        host("alpha", "10.0.0.1", append(others, "node n1"));
+        host("beta", "10.0.0.2", append(others, "node n2"));
+
+        Result refused = hosts("add", "gamma", "alpha", "beta");
+        assertThat(refused.code()).isEqualTo(3);
+        assertThat(refused.text()).contains("gamma has the node n3, which is no member", "hosts.sh down gamma");
+
+        Files.writeString(folder.resolve("gamma"), "unfinished add\n", StandardOpenOption.APPEND);
+        assertThat(hosts("add", "gamma", "alpha", "beta").code())
+                .as("an interrupted run has installed the node")
+                .isZero();
+        assertThat(calls("mark_finished")).containsExactly("gamma mark_finished ; exit");
+
+        cluster();
+        host("delta", "10.0.0.4", "node n3", "member n3=delta:7440 delta");
+        assertThat(hosts("add", "delta", "alpha", "beta", "gamma").text())
+                .as("another node has got its name")
+                .contains("delta has the node n3, which is no member");
+    }
+
+    @Test
+    void clusterWhoseTlsWasSetUpByHandIsRestartedButGetsNoCertificates() throws Exception {
+        cluster("state listening", "manual-tls require");
+        host("delta", "10.0.0.4");
+
+        for (String[] command : new String[][] {
+            {"renew", "alpha", "beta", "gamma"},
+            {"add", "delta", "alpha", "beta", "gamma"},
+            {"add", "delta", "alpha", "beta", "gamma", "--insecure"},
+            {"remove", "gamma", "alpha", "beta"}
+        }) {
+            assertThat(hosts(command).text())
+                    .contains("TLS was set up by hand", "nothing was started or stopped")
+                    .doesNotContain("does not use TLS", "--insecure");
+        }
+        assertThat(hosts("restart", "alpha", "beta", "gamma").code()).isZero();
+    }
+
+    @Test
+    void twoNodesAreRestartedOnlyWithAnOption() throws Exception {
+        String[] facts = {"state listening", "member n1=alpha:7440 alpha", "member n2=beta:7440 beta"};
+        host("alpha", "10.0.0.1", append(facts, "node n1"));
+        host("beta", "10.0.0.2", append(facts, "node n2"));
+
+        Result refused = hosts("restart", "alpha", "beta");
+
+        assertThat(refused.code()).isEqualTo(3);
+        assertThat(refused.text()).contains("a cluster of two nodes does not serve while one restarts", "--at-once");
+        assertThat(restarted()).isEmpty();
+        assertThat(hosts("restart", "alpha", "beta", "--at-once").code()).isZero();
+        assertThat(restarted()).hasSize(2);
     }
 
     @Test
@@ -332,21 +411,23 @@ final class HostsPlanIT extends SimulatedHosts {
             "state listening",
             "member n1=10.1.0.1:9440 alpha",
             "member n2=10.1.0.2:9440 beta",
+            "member n3=10.1.0.3:9440 gamma",
             "address-of-alpha 10.9.0.9"
         };
         host("alpha", "10.0.0.1", append(moved, "node n1"));
         host("beta", "10.0.0.2", append(moved, "node n2"));
+        host("gamma", "10.0.0.3", append(moved, "node n3"));
 
-        assertThat(hosts("restart", "alpha", "beta").code()).isZero();
-        assertThat(restarted()).containsExactly("alpha restart always", "beta restart always");
+        assertThat(hosts("restart", "alpha", "beta", "gamma").code()).isZero();
+        assertThat(restarted()).containsExactly("alpha restart always", "beta restart always", "gamma restart always");
         assertThat(calls("serving").get(0)).contains("10.0.0.1:9440", "beta:9440", "10.1.0.1:9440", "10.1.0.2:9440");
         assertThat(calls("restart").get(0))
                 .as("nodes keep their ports")
                 .contains(" n1=10.0.0.1:9440\\ alpha n2=beta:9440\\ beta ");
 
         Files.createFile(folder.resolve("none-serves"));
-        assertThat(hosts("restart", "alpha", "beta").text())
-                .contains("these are restarted at the same time: alpha beta");
+        assertThat(hosts("restart", "alpha", "beta", "gamma").text())
+                .contains("these are restarted at the same time: alpha beta gamma");
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.muster.deploy.Script.Result;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +30,11 @@ final class HostsUpgradeIT {
 
     /** A failover takes one to two seconds with the default settings. The rest is for busy machines. */
     private static final Duration FAILOVER = Duration.ofSeconds(8);
+
+    /** Two failovers differ by chance: a node waits up to 1 s before an election, and a split vote repeats that. */
+    private static final Duration TOLERANCE = Duration.ofSeconds(2);
+
+    private static final String HEAP = "environment: {MUSTER_HEAP: 300m}";
 
     private Path folder;
     private Rack rack;
@@ -60,20 +66,27 @@ final class HostsUpgradeIT {
             installByHand(first, host, "n" + ++number);
         }
         cluster.awaitHealthy("n1,n2,n3");
+        rack.on("beta", "echo '" + HEAP + "' >>/etc/muster/keeper/registry-node.yaml");
 
+        Duration upgrade;
+        Duration failover;
         try (Writes writes = Writes.begin(rack, folder.resolve("upgrade"), cluster.endpoints())) {
             cluster.succeeds("restart");
             writes.end();
             writes.areAllAt(cluster.endpoints());
-            assertThat(writes.longestGap()).isLessThan(FAILOVER);
+            upgrade = writes.longestGap();
         }
         // For comparison, under the same load.
         try (Writes writes = Writes.begin(rack, folder.resolve("failover"), cluster.endpoints())) {
             rack.on(leader(), "kill -9 $(pgrep -f 'dev.muster.server.Mai[n]')");
             cluster.awaitHealthy("n1,n2,n3");
             writes.end();
-            assertThat(writes.longestGap()).isLessThan(FAILOVER);
+            failover = writes.longestGap();
         }
+        System.out.printf("without a write: upgrade %d ms, failover %d ms%n", upgrade.toMillis(), failover.toMillis());
+        assertThat(failover).isLessThan(FAILOVER);
+        assertThat(upgrade).as("compared with a failover of " + failover).isLessThan(failover.plus(TOLERANCE));
+        assertThat(rack.on("beta", "pgrep -af dev.muster.server.Mai[n]").text()).contains("-Xmx300m");
 
         for (String host : cluster.hosts()) {
             assertThat(rack.on(host, "pgrep -af 'dev.muster.(server|keeper).Mai[n]'")
@@ -87,7 +100,8 @@ final class HostsUpgradeIT {
 
     /** With the commands of the manual. */
     private void oneHostGoesBackAndForth() throws Exception {
-        String commands = Manual.commands("Back to 0.1.0").get(0);
+        List<String> blocks = Manual.commands("Go back");
+        String commands = blocks.get(1) + blocks.get(0).replace("muster-0.2.0", "muster-0.1.0");
         Result back = rack.on("gamma", commands.replace("10.0.0.3", "10.77.0.3"));
         assertThat(back.code()).as(back.text()).isZero();
         await("the node of 0.1.0 is ready for its keeper")

@@ -184,6 +184,13 @@ final class Rack {
         assertThat(copied.code()).as(copied.text()).isZero();
     }
 
+    /** Runs commands of the manual in the parent of the folder "tls", on a machine that is none of the hosts. */
+    Result shell(String commands) throws IOException, InterruptedException {
+        String setup = "cd \"$0\"; PATH=$1:$PATH; ssh() { command ssh $MUSTER_SSH_OPTIONS \"$@\"; }\n";
+        String programs = DISTRIBUTION.resolve("bin").toString();
+        return run(Stream.of("bash", "-e", "-c", setup + commands, folder.toString(), programs));
+    }
+
     /** Runs a command on a host. */
     Result on(String host, String command) throws IOException, InterruptedException {
         return run(Stream.of("ssh", "-F", config().toString(), host, command));
