@@ -36,6 +36,8 @@ public final class ApplicationRegistration
     private final Duration retryPause;
     /** The status of an instance that is ready. */
     private InstanceStatus health;
+    /** The status that readiness or an operator has set last. With {@code UP}, the health decides. */
+    private InstanceStatus requested = InstanceStatus.UP;
 
     private @Nullable Registration registration;
     private volatile boolean ready;
@@ -77,12 +79,18 @@ public final class ApplicationRegistration
     /** Registers the application, or reports that it serves again. */
     public synchronized void register() {
         if (registration != null && registration.state() != Registration.State.REFUSED) {
-            report(health);
-            return;
+            report(InstanceStatus.UP);
+        } else {
+            requested = InstanceStatus.UP;
+            announce();
         }
-        Optional<ServiceInstance> instance = self.find().map(found -> found.status(health));
+    }
+
+    private void announce() {
+        Optional<ServiceInstance> instance = self.find().map(found -> found.status(status()));
         if (instance.isEmpty()) {
-            LOG.info("not registered: the application has no server; set muster.discovery.port if it has one");
+            LOG.warn("not registered: the application has no embedded server; set muster.discovery.port if it runs in"
+                    + " another server, or muster.discovery.register=false if it only calls others");
             return;
         }
         Registration created = settings.failFast() ? client.register(instance.get()) : client.announce(instance.get());
@@ -111,23 +119,35 @@ public final class ApplicationRegistration
 
     private synchronized void announceAgain(Registration refused) {
         if (registration == refused) {
-            register();
+            announce();
         }
     }
 
     /** Sets the status that follows from the health of the application. Another status, set meanwhile, stays. */
     synchronized void setHealth(InstanceStatus status) {
-        InstanceStatus before = health;
+        InstanceStatus before = status();
         health = status;
-        if (status != before && registration != null && registration.instance().status() == before) {
-            report(status);
+        if (status() != before && registration != null && registration.instance().status() == before) {
+            sendStatus();
         }
     }
 
-    /** Changes the status of the registered instance. Has no effect without a registration. */
+    /**
+     * Changes the status of the registered instance. {@code UP} applies only while the application is healthy. Has no effect
+     * without a registration.
+     */
     public synchronized void report(InstanceStatus status) {
+        requested = status;
+        sendStatus();
+    }
+
+    private InstanceStatus status() {
+        return requested == InstanceStatus.UP ? health : requested;
+    }
+
+    private void sendStatus() {
         if (registration != null && !registration.state().isFinal()) {
-            var unused = registration.updateAsync(InstanceUpdate.none().status(status));
+            var unused = registration.updateAsync(InstanceUpdate.none().status(status()));
         }
     }
 

@@ -7,9 +7,12 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
@@ -25,6 +28,9 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 public class MusterAutoConfiguration {
     private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
     private static final Duration HEALTH_PAUSE = Duration.ofSeconds(5);
+    /** The switches of Actuator for a health indicator. */
+    private static final String SHOWS_HEALTH =
+            "${management.health.muster.enabled:${management.health.defaults.enabled:true}}";
 
     /** Creates the client. The application starts whether a node answers or not. */
     @Bean(destroyMethod = "close")
@@ -74,6 +80,37 @@ public class MusterAutoConfiguration {
         @Bean
         ApplicationListener<GrpcServerStartedEvent> musterGrpcPort(OwnInstance self) {
             return started -> self.grpcServerStarted(started.getPort());
+        }
+    }
+
+    /** The health indicator, if Actuator of Spring Boot 3 is on the class path. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(org.springframework.boot.actuate.health.HealthIndicator.class)
+    @ConditionalOnExpression(SHOWS_HEALTH)
+    static class HealthOfBoot3 {
+        @Bean
+        org.springframework.boot.actuate.health.HealthIndicator musterHealthIndicator(
+                MusterClient client, ApplicationRegistration application) {
+            return () -> {
+                RegistrationHealth health = RegistrationHealth.of(client, application);
+                return org.springframework.boot.actuate.health.Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
+            };
+        }
+    }
+
+    /** The same for Spring Boot 4, which has these types in another package. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    @ConditionalOnExpression(SHOWS_HEALTH)
+    static class HealthOfBoot4 {
+        @Bean
+        HealthIndicator musterHealthIndicator(MusterClient client, ApplicationRegistration application) {
+            return () -> {
+                RegistrationHealth health = RegistrationHealth.of(client, application);
+                return Health.status(health.status()).withDetails(health.details()).build();
+            };
         }
     }
 

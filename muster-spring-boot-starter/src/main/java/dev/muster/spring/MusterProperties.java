@@ -10,7 +10,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The settings of an application. Immutable.
+ * The settings of an application. Only Spring calls the constructors of these records: each new property adds a parameter.
+ * Immutable.
  *
  * @param enabled whether the application uses the registry
  * @param endpoints client ports of nodes, each host:port. One reachable node is enough

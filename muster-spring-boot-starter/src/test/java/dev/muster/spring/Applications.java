@@ -9,18 +9,26 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.web.client.RestTemplate;
 
 /** Starts Spring Boot applications that use the registry of a test, and closes them after the test. */
 final class Applications implements AfterEachCallback {
     private final MusterExtension registry;
+    private final ClassLoader classes;
     private final Deque<ConfigurableApplicationContext> started = new ArrayDeque<>();
 
     Applications(MusterExtension registry) {
+        this(registry, Applications.class.getClassLoader());
+    }
+
+    Applications(MusterExtension registry, ClassLoader classes) {
         this.registry = registry;
+        this.classes = classes;
     }
 
     ConfigurableApplicationContext run(Class<?> configuration, String name, String... arguments) {
-        SpringApplication builder = new SpringApplication(configuration);
+        SpringApplication builder = new SpringApplication(new DefaultResourceLoader(classes), configuration);
         builder.setDefaultProperties(Map.of(
                 "server.port", "0",
                 "spring.application.name", name,
@@ -35,6 +43,12 @@ final class Applications implements AfterEachCallback {
 
     static int port(ConfigurableApplicationContext application) {
         return application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+    }
+
+    /** Returns the answer of the health endpoint. Fails if the application is not healthy. */
+    static String health(ConfigurableApplicationContext application) {
+        return String.valueOf(new RestTemplate()
+                .getForObject("http://127.0.0.1:" + port(application) + "/actuator/health", String.class));
     }
 
     @Override

@@ -3,14 +3,20 @@ package dev.muster.spring;
 
 import static dev.muster.spring.Applications.port;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -34,21 +40,21 @@ final class ConfigServerTest {
     @RestController
     static class ConfigServer {
         @GetMapping("/orders/default")
-        Map<String, Object> configuration() {
+        Map<String, Object> configuration(HttpServletRequest request) {
             return Map.of(
                     "name",
                     "orders",
                     "profiles",
                     List.of("default"),
                     "propertySources",
-                    List.of(Map.of("name", "orders", "source", Map.of("greeting", "hello"))));
+                    List.of(Map.of("name", "orders", "source", Map.of("origin", request.getLocalPort()))));
         }
     }
 
     @Test
-    void anApplicationFindsItsConfigServer() {
-        int server = port(applications.run(ConfigServer.class, "server", "--muster.discovery.register=false"));
-        muster.client().register(ServiceInstance.of("settings", "s1").endpoint("http", "127.0.0.1", server));
+    void anApplicationFindsItsConfigServersAndFollowsThem() {
+        int first = startServer();
+        Registration registration = register(first);
 
         ConfigurableApplicationContext application = applications.run(
                 Application.class,
@@ -56,8 +62,36 @@ final class ConfigServerTest {
                 "--spring.config.import=configserver:",
                 "--spring.cloud.config.enabled=true",
                 "--spring.cloud.config.fail-fast=true",
+                "--spring.cloud.config.retry.max-attempts=1",
                 "--spring.cloud.config.discovery.enabled=true",
                 "--spring.cloud.config.discovery.service-id=settings");
-        assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("hello");
+        assertThat(origin(application)).isEqualTo(first);
+
+        int second = startServer();
+        register(second);
+        registration.close();
+        await().until(() -> {
+            application.publishEvent(new HeartbeatEvent(this, new Object()));
+            application.getBean(ContextRefresher.class).refreshEnvironment();
+            return origin(application) == second;
+        });
+
+        muster.stop();
+        assertThatNoException()
+                .as("a heartbeat needs no call of the registry")
+                .isThrownBy(() -> application.publishEvent(new HeartbeatEvent(this, "during an outage")));
+    }
+
+    private int startServer() {
+        return port(applications.run(ConfigServer.class, "server", "--muster.discovery.register=false"));
+    }
+
+    private static Registration register(int port) {
+        return muster.client().register(ServiceInstance.of("settings", "s" + port).endpoint("http", "127.0.0.1", port));
+    }
+
+    /** Returns the port of the server that the configuration is from. */
+    private static int origin(ConfigurableApplicationContext application) {
+        return application.getEnvironment().getRequiredProperty("origin", Integer.class);
     }
 }

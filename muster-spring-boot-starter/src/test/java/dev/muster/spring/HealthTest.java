@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.spring;
 
+import static dev.muster.spring.Applications.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.InstanceStatus;
+import dev.muster.client.InstanceUpdate;
 import dev.muster.client.LookupQuery;
+import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
 import java.nio.file.Files;
@@ -17,13 +20,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
-/** Checks that the health of an application decides whether callers find it. */
+/** Checks that the health of an application shows its registration, and decides whether callers find it. */
 @ExtendWith(OutputCaptureExtension.class)
 final class HealthTest {
     @RegisterExtension
@@ -56,6 +61,58 @@ final class HealthTest {
             Files.delete(data);
             muster.await("orders", 0);
         }
+    }
+
+    @Test
+    void anApplicationServesOnlyIfBothItsHealthAndItsOperatorSaySo() {
+        ApplicationRegistration application =
+                applications.run(Application.class, "orders").getBean(ApplicationRegistration.class);
+        muster.await("orders", 1);
+        application.setHealth(InstanceStatus.DOWN);
+        application.report(InstanceStatus.DRAINING);
+        await().untilAsserted(() -> assertThat(statuses()).containsExactly(InstanceStatus.DRAINING));
+
+        application.report(InstanceStatus.UP);
+        await().untilAsserted(() -> assertThat(statuses()).containsExactly(InstanceStatus.DOWN));
+
+        application.report(InstanceStatus.DOWN);
+        application.setHealth(InstanceStatus.UP);
+        // The registry applies updates in their order.
+        application.current().orElseThrow().update(InstanceUpdate.none().weight(1));
+        assertThat(statuses()).containsExactly(InstanceStatus.DOWN);
+
+        application.report(InstanceStatus.UP);
+        muster.await("orders", 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOutageIsVisibleAndLeavesTheApplicationHealthy(boolean listsServices) {
+        ConfigurableApplicationContext application = applications.run(
+                Application.class,
+                "orders",
+                "--management.endpoint.health.show-details=always",
+                "--spring.cloud.discovery.client.health-indicator.use-services-query=" + listsServices);
+        muster.await("orders", 1);
+        muster.stop();
+        await().until(() -> application.getBean(MusterClient.class).problem().isPresent());
+
+        await().atMost(Duration.ofSeconds(8))
+                .untilAsserted(() -> assertThat(health(application)).contains("\"muster\":", "\"problem\":\"UNAVAILABLE"));
+
+        muster.restart();
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(health(application))
+                        .contains("\"registration\":\"REGISTERED\"")
+                        .doesNotContain("\"problem\""));
+    }
+
+    @Test
+    void aRefusedRegistrationIsVisible() {
+        ConfigurableApplicationContext application =
+                applications.run(Application.class, "my orders", "--management.endpoint.health.show-details=always");
+        await().untilAsserted(() ->
+                assertThat(health(application)).contains("\"registration\":\"REFUSED\"", "\"problem\":\"INVALID"));
     }
 
     @Test

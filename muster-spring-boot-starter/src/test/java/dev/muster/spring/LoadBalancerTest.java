@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
+import dev.muster.spring.cloud.LoadBalancerConfiguration;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,8 +22,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.client.loadbalancer.DefaultRequest;
+import org.springframework.cloud.client.loadbalancer.DefaultRequestContext;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -56,6 +61,44 @@ final class LoadBalancerTest {
         WebClient.Builder webClient() {
             return WebClient.builder();
         }
+    }
+
+    /** Spring Cloud reads default configurations in any order. In this one, the starter does not see the other chain. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    @LoadBalancerClients(defaultConfiguration = {LoadBalancerConfiguration.class, Hints.class})
+    static class ApplicationWithHints {}
+
+    static class Hints {
+        @Bean
+        ServiceInstanceListSupplier instances(ConfigurableApplicationContext context) {
+            return ServiceInstanceListSupplier.builder()
+                    .withBlockingDiscoveryClient()
+                    .withCaching()
+                    .withHints()
+                    .build(context);
+        }
+    }
+
+    @Test
+    void hintsApplyInAChainOfTheApplication() {
+        register(ServiceInstance.of("orders", "o1"), 1);
+        register(ServiceInstance.of("orders", "o2").metadata(Map.of("hint", "canary")), 2);
+        LoadBalancerClient balancer = applications
+                .run(ApplicationWithHints.class, "shop", "--muster.discovery.register=false")
+                .getBean(LoadBalancerClient.class);
+
+        var request = new DefaultRequest<>(new DefaultRequestContext("request", "canary"));
+        assertThat(Stream.generate(() -> balancer.choose("orders", request).getInstanceId())
+                        .limit(4))
+                .containsOnly("o2");
+    }
+
+    @Test
+    void aZoneInTheMetadataAppliesToAnInstanceWithoutAZone() {
+        register(ServiceInstance.of("orders", "o1").zone("a").metadata(Map.of("zone", "b")), 1);
+        register(ServiceInstance.of("orders", "o2").metadata(Map.of("zone", "b")), 2);
+        assertThat(calls(run("--muster.zone=b"), 4)).containsOnlyKeys("o2");
     }
 
     @Test

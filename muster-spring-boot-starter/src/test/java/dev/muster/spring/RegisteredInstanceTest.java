@@ -10,11 +10,14 @@ import dev.muster.spring.cloud.ApplicationInstance;
 import java.net.URI;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
@@ -86,6 +89,13 @@ final class RegisteredInstanceTest {
     void theMetadataContainThePathOfActuator(String arguments, String path) {
         run(arguments.split(" ", -1));
         assertThat(registered().metadata()).containsEntry("management.context-path", path);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void anApplicationWithoutAnEmbeddedServerIsWarned(CapturedOutput output) {
+        run("--spring.main.web-application-type=none");
+        assertThat(output).containsPattern("WARN.*not registered.*muster.discovery.port");
     }
 
     @Test

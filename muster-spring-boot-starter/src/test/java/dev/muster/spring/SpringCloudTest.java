@@ -3,6 +3,7 @@ package dev.muster.spring;
 
 import static dev.muster.spring.Applications.port;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.InstanceStatus;
@@ -13,6 +14,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,6 +33,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
+import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestTemplate;
 
 /** Checks that the parts of Spring Cloud work with the registry as they do with others. */
@@ -133,6 +136,13 @@ final class SpringCloudTest {
                 .containsExactly(InstanceStatus.DRAINING);
     }
 
+    @Test
+    void anUnknownStatusIsABadRequest() {
+        ConfigurableApplicationContext application = run("--management.endpoints.web.exposure.include=*");
+        assertThatThrownBy(() -> setStatus(application, "ASLEEP"))
+                .isInstanceOf(HttpClientErrorException.BadRequest.class);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {"spring.cloud.discovery.enabled", "spring.cloud.service-registry.auto-registration.enabled"})
@@ -172,6 +182,11 @@ final class SpringCloudTest {
         muster.stop();
         await().atMost(Duration.ofSeconds(5))
                 .until(() -> discovery.getServices().contains("orders"));
+        // Only the first call waits for the registry.
+        await().atMost(Duration.ofSeconds(5))
+                .until(() -> Stream.generate(discovery::getServices)
+                        .limit(20)
+                        .allMatch(names -> names.contains("orders")));
     }
 
     @Test

@@ -5,7 +5,9 @@ import java.lang.reflect.Method;
 import java.util.stream.Stream;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.cloud.config.client.ConfigServerInstanceProvider;
+import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.util.ClassUtils;
 
@@ -32,7 +34,7 @@ public final class ConfigServerDiscovery implements ApplicationListener<Applicat
     }
 
     /**
-     * Calls {@code event.getBootstrapContext().registerIfAbsent(Function.class, InstanceSupplier.of(new ConfigServers()))}. These
+     * Calls {@code event.getBootstrapContext().registerIfAbsent(Function.class, InstanceSupplier.of(servers))}. These
      * types are in another package since Spring Boot 4.
      */
     private static void register(ApplicationStartingEvent event) throws ReflectiveOperationException {
@@ -41,8 +43,11 @@ public final class ConfigServerDiscovery implements ApplicationListener<Applicat
                 .filter(method -> method.getName().equals("registerIfAbsent"))
                 .findFirst()
                 .orElseThrow(NoSuchMethodException::new);
+        ConfigServers servers = new ConfigServers();
+        ApplicationContextInitializer<ConfigurableApplicationContext> handOver = servers::follow;
+        event.getSpringApplication().addInitializers(handOver);
         Object supplier =
-                register.getParameterTypes()[1].getMethod("of", Object.class).invoke(null, new ConfigServers());
+                register.getParameterTypes()[1].getMethod("of", Object.class).invoke(null, servers);
         register.invoke(getContext.invoke(event), ConfigServerInstanceProvider.Function.class, supplier);
     }
 

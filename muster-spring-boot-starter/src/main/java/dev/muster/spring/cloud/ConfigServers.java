@@ -6,15 +6,27 @@ import dev.muster.spring.ConfiguredClient;
 import dev.muster.spring.MusterProperties;
 import java.util.List;
 import org.apache.commons.logging.Log;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.config.client.ConfigServerInstanceProvider;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Finds the config servers of an application that starts. Its own client does not exist yet, so each search has one. Stateless.
+ * Finds the config servers of an application. Before the application has a client, each search has its own. Later, Spring Cloud
+ * Config searches at each heartbeat event, on the thread that publishes it; that reads the live list and does not block.
+ * Thread-safe.
  */
 final class ConfigServers implements ConfigServerInstanceProvider.Function {
+    private volatile @Nullable ConfigurableApplicationContext application;
+    private volatile List<ServiceInstance> last = List.of();
+
+    /** Makes further searches use the lists of this application. */
+    void follow(ConfigurableApplicationContext context) {
+        application = context;
+    }
+
     /** Spring Cloud Config calls the other method, except in its older bootstrap phase, which has beans. */
     @Override
     public List<ServiceInstance> apply(String service) {
@@ -23,6 +35,22 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 
     @Override
     public List<ServiceInstance> apply(String service, Binder binder, BindHandler handler, Log log) {
+        ConfigurableApplicationContext context = application;
+        List<ServiceInstance> found = context == null ? search(service, binder) : listed(service, context);
+        // Without servers, Spring Cloud Config would fail or retry on the thread of the event.
+        if (!found.isEmpty()) {
+            last = found;
+        }
+        return last;
+    }
+
+    private static List<ServiceInstance> listed(String service, ConfigurableApplicationContext context) {
+        ServiceLists lists =
+                context.isActive() ? context.getBeanProvider(ServiceLists.class).getIfAvailable() : null;
+        return lists == null ? List.of() : lists.current(service).orElse(List.of());
+    }
+
+    private static List<ServiceInstance> search(String service, Binder binder) {
         MusterProperties properties = binder.bindOrCreate("muster", MusterProperties.class);
         if (!properties.enabled()) {
             return List.of();

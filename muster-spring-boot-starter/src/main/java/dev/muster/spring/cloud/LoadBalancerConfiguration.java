@@ -6,6 +6,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClient;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplierBuilder;
@@ -17,6 +18,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -48,18 +50,27 @@ public class LoadBalancerConfiguration {
         return caches == null ? null : new CacheOfOthers(LoadBalancerClientFactory.getName(environment), lists, caches);
     }
 
-    /** The default chain of Spring Cloud with the preference for near instances. */
+    /**
+     * The default chain of Spring Cloud with the preference for near instances. It is a fallback, because Spring Cloud may read
+     * a default configuration of the application after this one.
+     */
     @Bean
+    @Fallback
     @ConditionalOnMissingBean
     @Conditional(OnDefaultChain.class)
     ServiceInstanceListSupplier musterNearInstances(ConfigurableApplicationContext context) {
         ServiceInstanceListSupplierBuilder chain = ServiceInstanceListSupplier.builder();
+        // Without WebFlux, there is no reactive composite, and only the blocking one asks other registries.
         boolean isReactive =
-                context.getBeanProvider(ReactiveDiscoveryClient.class).getIfAvailable() != null;
+                has(context, ReactiveCompositeDiscoveryClient.class) || !has(context, DiscoveryClient.class);
         return (isReactive ? chain.withDiscoveryClient() : chain.withBlockingDiscoveryClient())
                 .withCaching()
                 .withZonePreference()
                 .build(context);
+    }
+
+    private static boolean has(ApplicationContext context, Class<?> bean) {
+        return context.getBeanProvider(bean).getIfAvailable() != null;
     }
 
     private static ApplicationContext parent(ApplicationContext context) {

@@ -6,6 +6,7 @@ import dev.muster.spring.ApplicationRegistration;
 import dev.muster.spring.MusterAutoConfiguration;
 import dev.muster.spring.MusterProperties;
 import dev.muster.spring.OwnInstance;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -71,8 +72,9 @@ public class MusterCloudAutoConfiguration {
     @ConditionalOnBlockingDiscoveryEnabled
     static class Blocking {
         @Bean
-        MusterDiscoveryClient musterDiscoveryClient(MusterClient client, ServiceLists lists, ServiceNames names) {
-            return new MusterDiscoveryClient(client, lists, names);
+        MusterDiscoveryClient musterDiscoveryClient(
+                ServiceLists lists, ServiceNames names, ObjectProvider<DiscoveryClient> allClients) {
+            return new MusterDiscoveryClient(lists, names, allClients);
         }
     }
 

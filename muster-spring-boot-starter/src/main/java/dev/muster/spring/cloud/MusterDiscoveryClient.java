@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.spring.cloud;
 
-import dev.muster.client.MusterClient;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
 
 /** Finds services for blocking applications. Uses the last known lists while the registry is away. Thread-safe. */
 public final class MusterDiscoveryClient implements DiscoveryClient {
-    private final MusterClient client;
     private final ServiceLists lists;
     private final ServiceNames names;
+    private final ObjectProvider<DiscoveryClient> allClients;
 
-    MusterDiscoveryClient(MusterClient client, ServiceLists lists, ServiceNames names) {
-        this.client = client;
+    MusterDiscoveryClient(ServiceLists lists, ServiceNames names, ObjectProvider<DiscoveryClient> allClients) {
         this.lists = lists;
         this.names = names;
+        this.allClients = allClients;
     }
 
     @Override
@@ -28,9 +32,23 @@ public final class MusterDiscoveryClient implements DiscoveryClient {
         return ServiceLists.ORDER;
     }
 
+    /**
+     * Returns the serving instances. While the registry sends no first list, the instances in another registry take its place:
+     * the composite client of Spring Cloud would not ask that one after an exception.
+     *
+     * @throws dev.muster.client.MusterException if no list arrives in time, and no other registry has instances
+     */
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
-        return lists.instances(serviceId);
+        return lists.soon(serviceId).or(() -> inOtherRegistries(serviceId)).orElseGet(() -> lists.instances(serviceId));
+    }
+
+    private Optional<List<ServiceInstance>> inOtherRegistries(String service) {
+        List<DiscoveryClient> others = allClients.stream()
+                .filter(client -> !(client instanceof MusterDiscoveryClient || client instanceof CompositeDiscoveryClient))
+                .collect(Collectors.toCollection(ArrayList::new));
+        return Optional.of(new CompositeDiscoveryClient(others).getInstances(service))
+                .filter(instances -> !instances.isEmpty());
     }
 
     @Override
@@ -39,15 +57,9 @@ public final class MusterDiscoveryClient implements DiscoveryClient {
     }
 
     /**
-     * Checks whether the client reaches the registry, without a call. The health indicator of Spring Cloud uses it if
-     * {@code spring.cloud.discovery.client.health-indicator.use-services-query} is false.
-     *
-     * @throws dev.muster.client.MusterException if no node is reachable, or the registry refuses the client
+     * Does nothing. The health indicator of Spring Cloud reports an exception as {@code DOWN}, but an application works while the
+     * registry is away. The health indicator {@code muster} shows the problem.
      */
     @Override
-    public void probe() {
-        client.problem().ifPresent(problem -> {
-            throw problem;
-        });
-    }
+    public void probe() {}
 }

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
  * Lets an operator change the status of the application, for example with the Actuator endpoint {@code serviceregistry}.
@@ -50,8 +52,18 @@ public final class MusterServiceRegistry implements ServiceRegistry<ApplicationI
         return Stream.of(InstanceStatus.values())
                 .filter(known -> known.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("status: " + status + " (expected: " + OUT_OF_SERVICE
-                        + " or one of " + List.of(InstanceStatus.values()) + ")"));
+                .orElseThrow(() -> new UnknownStatusException(status));
+    }
+
+    /** The annotation sets the status of the response of Actuator. Java ignores it in an application without Spring Web. */
+    @ResponseStatus(HttpStatus.BAD_REQUEST)
+    private static final class UnknownStatusException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        UnknownStatusException(String status) {
+            super("status: " + status + " (expected: " + OUT_OF_SERVICE + " or one of "
+                    + List.of(InstanceStatus.values()) + ")");
+        }
     }
 
     /** Returns the status as a text. */

@@ -9,6 +9,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
@@ -24,6 +27,8 @@ public final class ServiceLists implements AutoCloseable {
     static final int ORDER = -1;
     /** Beyond this number, the list that was not used for the longest time is closed. */
     private static final int MAX_LISTS = 1_000;
+
+    private static final long PATIENCE_SECONDS = 1;
 
     private final MusterClient client;
     private final ApplicationEventPublisher publisher;
@@ -41,7 +46,8 @@ public final class ServiceLists implements AutoCloseable {
      * @throws dev.muster.client.MusterException if no list arrives in time
      */
     public List<ServiceInstance> instances(String service) {
-        return list(service).instances();
+        ServiceList list = list(service);
+        return list.convert(list.view.snapshot());
     }
 
     /** Returns whether a call of {@link #instances} does not block. */
@@ -49,9 +55,17 @@ public final class ServiceLists implements AutoCloseable {
         return list(service).view.current().isPresent();
     }
 
-    /** Returns whether the list of the service has arrived and has no serving instance. Does not block. */
-    boolean isKnownToBeEmpty(String service) {
-        return isReady(service) && instances(service).isEmpty();
+    /** Returns the serving instances, or nothing before the first list has arrived. Does not block. */
+    Optional<List<ServiceInstance>> current(String service) {
+        ServiceList list = list(service);
+        return list.view.current().map(list::convert);
+    }
+
+    /** Like {@link #current}, but waits for the first list during the first second after the first use of the service. */
+    Optional<List<ServiceInstance>> soon(String service) {
+        ServiceList list = list(service);
+        list.patience.join();
+        return list.view.current().map(list::convert);
     }
 
     private ServiceList list(String service) {
@@ -79,16 +93,21 @@ public final class ServiceLists implements AutoCloseable {
     /** One list, converted once for each change. */
     private final class ServiceList {
         private final ServiceView view;
+        /** Completes when the first list has arrived, was refused, or is late. */
+        private final CompletableFuture<ServiceView> patience;
+
         private volatile @Nullable Converted converted;
 
         ServiceList(ServiceView view) {
             this.view = view;
+            this.patience = view.ready()
+                    .exceptionally(refusal -> view)
+                    .completeOnTimeout(view, PATIENCE_SECONDS, TimeUnit.SECONDS);
             // Gateways read their routes again after this event.
             view.onChange(snapshot -> publisher.publishEvent(new HeartbeatEvent(this, changes.incrementAndGet())));
         }
 
-        List<ServiceInstance> instances() {
-            ServiceSnapshot snapshot = view.snapshot();
+        List<ServiceInstance> convert(ServiceSnapshot snapshot) {
             Converted known = converted;
             if (known == null || !known.position().equals(snapshot.position())) {
                 known = new Converted(

@@ -3,10 +3,11 @@ package dev.muster.spring.cloud;
 
 import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
 import dev.muster.client.ServiceSummary;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,8 +39,10 @@ final class ServiceNames implements AutoCloseable {
         return thread;
     });
 
-    private @Nullable CompletableFuture<List<String>> reading;
+    private @Nullable CompletableFuture<Void> reading;
     private volatile @Nullable List<String> known;
+    /** Whether the last read failed or took too long. Callers do not wait until one succeeds. */
+    private volatile boolean isLate;
     /** Confined to the thread that publishes. */
     private List<String> published = List.of();
 
@@ -50,48 +53,63 @@ final class ServiceNames implements AutoCloseable {
     }
 
     /**
-     * Returns the current names, or the last known ones while the registry does not answer.
-     *
-     * @throws dev.muster.client.MusterException if the registry has never answered
+     * Returns the current names. While the registry does not answer, returns the last known ones, or none before its first answer.
+     * An exception would hide the services of other registries, and make Spring Cloud report the application as {@code DOWN}.
      */
     List<String> get() {
-        List<String> last = known;
-        CompletableFuture<List<String>> current = read();
-        try {
-            return last == null ? current.join() : current.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException refusal ? refusal : e;
-        } catch (ExecutionException | TimeoutException unavailable) {
-            return last;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return last;
+        CompletableFuture<Void> current = read();
+        while (!current.isDone() && !isLate && isReachable()) {
+            try {
+                current.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            } catch (ExecutionException | TimeoutException unanswered) {
+                // Without earlier names, the request timeout ends the wait.
+                if (known != null) {
+                    isLate = true;
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                break;
+            }
         }
+        return Objects.requireNonNullElse(known, List.of());
+    }
+
+    private boolean isReachable() {
+        return client.problem()
+                .filter(problem -> problem.reason() == MusterException.Reason.UNAVAILABLE)
+                .isEmpty();
     }
 
     /** Callers share a read that is in progress. */
-    private synchronized CompletableFuture<List<String>> read() {
+    private synchronized CompletableFuture<Void> read() {
         if (reading == null) {
             var unused = threads.scheduleWithFixedDelay(this::publish, PAUSE_SECONDS, PAUSE_SECONDS, TimeUnit.SECONDS);
         }
         if (reading == null || reading.isDone()) {
-            reading = CompletableFuture.supplyAsync(this::fetch, threads);
+            reading = CompletableFuture.runAsync(this::fetch, threads);
         }
         return reading;
     }
 
-    private List<String> fetch() {
-        List<String> names = client.services(namespace, Consistency.LINEARIZABLE)
-                .map(ServiceSummary::service)
-                .toList();
-        known = names;
-        return names;
+    private void fetch() {
+        try {
+            known = client.services(namespace, Consistency.LINEARIZABLE)
+                    .map(ServiceSummary::service)
+                    .toList();
+            isLate = false;
+        } catch (RuntimeException e) {
+            if (!isLate && known == null && !threads.isShutdown()) {
+                LOG.warn("the discovery client lists no services of Muster until it can read them: {}", e.getMessage());
+            }
+            isLate = true;
+        }
     }
 
     private void publish() {
         try {
-            List<String> names = get();
-            if (!names.equals(published)) {
+            read().join();
+            List<String> names = known;
+            if (names != null && !names.equals(published)) {
                 published = names;
                 publisher.publishEvent(new HeartbeatEvent(this, names));
             }

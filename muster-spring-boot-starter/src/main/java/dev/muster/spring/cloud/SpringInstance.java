@@ -18,7 +18,7 @@ final class SpringInstance {
                 .findFirst()
                 .orElse(instance.endpoints().get(0));
         Map<String, String> metadata = new TreeMap<>(instance.metadata());
-        metadata.put("zone", instance.zone());
+        metadata.put("zone", instance.zone().isEmpty() ? metadata.getOrDefault("zone", "") : instance.zone());
         metadata.put("weight", String.valueOf(instance.weight()));
         return new DefaultServiceInstance(
                 instance.id(),
