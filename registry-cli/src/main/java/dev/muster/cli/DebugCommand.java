@@ -39,8 +39,8 @@ final class DebugCommand {
                 "Contains releases, status, findings of 'muster doctor', settings, events, metrics, logs of the node and "
                         + "the keeper on this host, manifests, limits, mounts and memory. Works without a cluster: the "
                         + "file missing.txt then says what could not be collected.",
-                "Passwords, tokens and private keys are replaced. Names, addresses and the texts of events stay: read "
-                        + "the file before you publish it."
+                "Passwords, tokens and private keys are replaced, and so are the arguments and variables of your services. "
+                        + "Names, addresses and the texts of events stay: read the file before you publish it."
             })
     int bundle(
             @Parameters(paramLabel = "FILE", description = "The new file, which only you can read, or -.") Path file,

@@ -4,6 +4,9 @@ package dev.muster.cli.bundle;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import dev.muster.config.TextFile;
+import dev.muster.config.YamlTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,7 +46,7 @@ public record HostParts(Path proc, Optional<Path> process, Path configuration, P
         Map<String, Path> logs = new LinkedHashMap<>();
         for (Path manifest : manifests(bundle)) {
             String unit = unit(manifest);
-            bundle.json("manifests/" + unit + ".json", () -> Manifests.read(manifest));
+            bundle.json("manifests/" + unit + ".json", () -> document(manifest, Manifests.reduce(read(manifest))));
             if (isNode(manifest)) {
                 logs.put(unit, keeper.resolve("logs").resolve(unit + ".log"));
             }
@@ -82,9 +85,35 @@ public record HostParts(Path proc, Optional<Path> process, Path configuration, P
             sources.add("environment", variables);
         }
         if (Files.exists(configuration) || process.isEmpty()) {
-            sources.add("file", Manifests.read(configuration));
+            sources.add("file", document(configuration, read(configuration)));
         }
         return sources;
+    }
+
+    /** Returns the content of a YAML file, without its comments. */
+    private static JsonElement read(Path file) throws IOException {
+        return json(YamlTree.read(TextFile.read(file)));
+    }
+
+    private static JsonElement json(Object tree) {
+        if (tree instanceof Map<?, ?> map) {
+            JsonObject object = new JsonObject();
+            map.forEach((key, value) -> object.add(String.valueOf(key), json(value)));
+            return object;
+        }
+        if (tree instanceof List<?> list) {
+            JsonArray array = new JsonArray();
+            list.forEach(item -> array.add(json(item)));
+            return array;
+        }
+        return new JsonPrimitive(tree.toString());
+    }
+
+    private static JsonObject document(Path file, JsonElement content) {
+        JsonObject document = new JsonObject();
+        document.addProperty("file", file.toString());
+        document.add("content", content);
+        return document;
     }
 
     /** Returns the words of a file that ends each with a zero. */
@@ -113,10 +142,7 @@ public record HostParts(Path proc, Optional<Path> process, Path configuration, P
     /** Returns whether the unit is a node of the registry. The logs of all other units belong to applications. */
     private static boolean isNode(Path manifest) {
         try {
-            JsonElement content = Manifests.read(manifest).get("content");
-            return content instanceof JsonObject unit
-                    && unit.get("argv") instanceof JsonArray words
-                    && words.toString().matches("\\[\"[^\"]*/muster\",\"server\".*");
+            return Manifests.isNode(read(manifest));
         } catch (IOException e) {
             return false;
         }

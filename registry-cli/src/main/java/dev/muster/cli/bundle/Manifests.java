@@ -5,57 +5,84 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import dev.muster.config.TextFile;
-import dev.muster.config.YamlTree;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads configuration files as JSON, without their comments. Replaces the values of all environment variables in manifests, except
- * for those of Muster, Java and the locale: applications get most of their secrets from there. Stateless.
+ * Reduces manifests to the values that are known to be no secrets. Applications get their secrets as arguments and variables, in
+ * forms that no pattern can recognize. The values of unknown keys are replaced, too. Pure functions.
  */
-public final class Manifests {
-    private static final String ENVIRONMENT = "environment";
-    private static final Pattern KNOWN = Pattern.compile("MUSTER_\\w+|JAVA_\\w+|JDK_JAVA_OPTIONS|LANG|LC_\\w+|TZ|PATH");
+final class Manifests {
+    private static final Pattern PLAIN = Pattern.compile("kind|folder|after|start|drain|grace|pid-file"
+            + "|(restart|memory|routes|register\\.endpoints)\\..+"
+            + "|register\\.(service|id|namespace|zone|version|weight)"
+            + "|(ready|alive)\\.(tcp|grpc|every|timeout|failures)"
+            + "|environment\\.(MUSTER_\\w+|JAVA_HOME|LANG|LC_\\w+|TZ|PATH)");
+    private static final Pattern COMMAND = Pattern.compile("argv|stop|reload|check|(ready|alive)\\.exec");
+    private static final Pattern URL = Pattern.compile("(ready|alive)\\.http");
+    private static final Pattern JAVA_OPTIONS = Pattern.compile("environment\\.\\w*JAVA\\w*_OPT(ION)?S");
+
+    private static final Pattern PROGRAM = Pattern.compile("[\\w./+-]+");
+    /** Sizes and switches of the JVM, but no properties and no texts. */
+    private static final Pattern JVM_OPTION = Pattern.compile("-X(X:[+-]\\w+|(m[nsx]|ss|X:\\w+=)[0-9.]+[kKmMgG]?)");
 
     private Manifests() {}
 
-    /** Returns the content of a file. */
-    public static JsonObject read(Path file) throws IOException {
-        JsonElement content = json(YamlTree.read(TextFile.read(file)));
-        JsonObject document = new JsonObject();
-        document.addProperty("file", file.toString());
-        document.add("content", content);
-        return document;
+    /** Returns a copy of the manifest with all keys, but only the harmless values. */
+    static JsonElement reduce(JsonElement manifest) {
+        return reduce("", manifest);
     }
 
-    private static JsonElement json(Object tree) {
-        if (tree instanceof Map<?, ?> map) {
-            JsonObject object = new JsonObject();
-            map.forEach((key, value) -> {
-                String name = String.valueOf(key);
-                object.add(name, name.equals(ENVIRONMENT) ? environment(value) : json(value));
-            });
-            return object;
-        }
-        if (tree instanceof List<?> list) {
-            JsonArray array = new JsonArray();
-            list.forEach(item -> array.add(json(item)));
-            return array;
-        }
-        return new JsonPrimitive(tree.toString());
+    /** Returns whether the unit is a node of the registry. */
+    static boolean isNode(JsonElement manifest) {
+        return manifest instanceof JsonObject unit && isMuster(unit.get("argv"), "server");
     }
 
-    private static JsonElement environment(Object tree) {
-        JsonObject variables = new JsonObject();
-        if (tree instanceof Map<?, ?> map) {
-            map.forEach((name, value) -> variables.addProperty(
-                    String.valueOf(name),
-                    KNOWN.matcher(String.valueOf(name)).matches() ? String.valueOf(value) : Secrets.REMOVED));
+    /** {@code name} is the full name of the value, such as {@code ready.exec}. */
+    private static JsonElement reduce(String name, JsonElement value) {
+        if (value instanceof JsonObject section) {
+            String prefix = name.isEmpty() ? "" : name + ".";
+            JsonObject reduced = new JsonObject();
+            section.asMap().forEach((key, nested) -> reduced.add(key, reduce(prefix + key, nested)));
+            return reduced;
         }
-        return variables;
+        if (COMMAND.matcher(name).matches() && value instanceof JsonArray words) {
+            return command(words);
+        }
+        if (URL.matcher(name).matches() && value instanceof JsonPrimitive url) {
+            return new JsonPrimitive(url.getAsString().replaceFirst("(?s)\\?.*", "?" + Secrets.REMOVED));
+        }
+        if (JAVA_OPTIONS.matcher(name).matches() && value instanceof JsonPrimitive options) {
+            return new JsonPrimitive(Stream.of(options.getAsString().strip().split("\\s+", -1))
+                    .map(option -> JVM_OPTION.matcher(option).matches() ? option : Secrets.REMOVED)
+                    .collect(Collectors.joining(" ")));
+        }
+        return PLAIN.matcher(name).matches() ? value : new JsonPrimitive(Secrets.REMOVED);
+    }
+
+    /** Other commands of Muster can have the command of an application as their arguments. */
+    private static JsonArray command(JsonArray words) {
+        if (isMuster(words, "server") || isMuster(words, "backup")) {
+            return words;
+        }
+        JsonArray reduced = new JsonArray();
+        for (JsonElement word : words) {
+            boolean isProgram = reduced.isEmpty() && PROGRAM.matcher(text(word)).matches();
+            reduced.add(isProgram ? text(word) : Secrets.REMOVED);
+        }
+        return reduced;
+    }
+
+    private static boolean isMuster(@Nullable JsonElement argv, String command) {
+        return argv instanceof JsonArray words
+                && words.size() > 1
+                && text(words.get(0)).endsWith("/muster")
+                && text(words.get(1)).equals(command);
+    }
+
+    private static String text(JsonElement word) {
+        return word instanceof JsonPrimitive text ? text.getAsString() : "";
     }
 }

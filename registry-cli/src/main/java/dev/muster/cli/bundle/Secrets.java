@@ -48,6 +48,12 @@ final class Secrets {
     private static final Pattern KEY_VALUE = Pattern.compile(
             "(" + KEY_WORD + "[\\w-]{0,60}+[\"'\\]\\\\]*+)(?:=[^\\s\"'\\\\>]\\S*+|\\s*+(?:=>|[:=])[^\\r\\n]++)");
 
+    /** The keeper repeats a command of a manifest that was written as one word, with its arguments. */
+    private static final Pattern REFUSED_COMMAND =
+            Pattern.compile("(?m)^[^\\r\\n]*(?= \\(expected: the absolute path of a program)");
+
+    private static final Pattern ARGUMENTS = Pattern.compile("(\\b(?:argv|stop|reload|check|exec): \\S++) .*+");
+
     private Secrets() {}
 
     /** Returns whether a value with this name is a secret. */
@@ -60,6 +66,9 @@ final class Secrets {
         String safe = PRIVATE_KEY.matcher(text).replaceAll(REMOVED);
         safe = END_OF_PRIVATE_KEY.matcher(safe).replaceAll(REMOVED);
         safe = MUSTER_NAME.matcher(safe).replaceAll(name -> isToken(name.group()) ? REMOVED : name.group());
+        safe = REFUSED_COMMAND
+                .matcher(safe)
+                .replaceAll(line -> Matcher.quoteReplacement(withoutArguments(line.group())));
         safe = WEB_TOKEN.matcher(safe).replaceAll(REMOVED);
         safe = AFTER_SCHEME.matcher(safe).replaceAll(url -> Matcher.quoteReplacement(withoutUser(url.group())));
         safe = SECRET_VALUE.matcher(safe).replaceAll("$1 " + REMOVED);
@@ -71,6 +80,10 @@ final class Secrets {
     /** The names of metrics begin with the same word as tokens, but have no capital letters. */
     private static boolean isToken(String name) {
         return name.chars().anyMatch(Character::isUpperCase);
+    }
+
+    private static String withoutArguments(String line) {
+        return ARGUMENTS.matcher(line).replaceFirst("$1 " + REMOVED);
     }
 
     /** A password can contain the character that ends it. */

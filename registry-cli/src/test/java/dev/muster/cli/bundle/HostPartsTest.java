@@ -50,10 +50,29 @@ final class HostPartsTest {
         write("etc/keeper/registry-node.yaml", "argv: [/opt/muster/bin/muster, server]\n");
         write("etc/keeper/orders.yaml", """
                 argv: [/bin/orders, --api-key, hunter2, "--db=postgres://a:hunter2@db/x"]
-                environment: {DB: hunter2, MUSTER_HEAP: 2g, JAVA_OPTS: -Xmx1g -Dpassword=hunter2}
+                environment: {DB: hunter2, MUSTER_HEAP: 2g, JAVA_OPTS: -Xmx1g -Ddb=scott/hunter2@db}
                 register:
-                  metadata: {secret: hunter2, note: "token: %s", zone: east}
+                  zone: east
+                  metadata: {dsn: "app:hunter2@db", note: "token: %s"}
+                  endpoints: {check: {host: alpha, port: auto}}
                 """.formatted(TOKEN));
+        write("etc/keeper/commands.yaml", """
+                argv: [/bin/app, "--dsn=app:hunter2@tcp(db)/x", "jdbc:oracle:thin:scott/hunter2@db"]
+                stop: [/bin/mysql, -phunter2]
+                reload: [/bin/curl, "--user=admin:hunter2"]
+                check: [/bin/sh, -c, "curl -u admin:hunter2"]
+                ready: {exec: [/bin/redis-cli, -a, hunter2], every: 7s}
+                alive: {http: "http://alpha/alive?auth=hunter2"}
+                """);
+        write("etc/keeper/mistakes.yaml", """
+                argv: /bin/mysql -phunter2
+                stop: [/bin/mysql -phunter2]
+                args: [-phunter2]
+                env: {DB: hunter2}
+                ready: /bin/mysql -phunter2
+                """);
+        write("etc/keeper/locked.yaml", "argv: [/opt/muster/bin/muster, lock, run, a, --, mysql, -phunter2]\n");
+        write("etc/keeper/backup.yaml", "argv: [/opt/muster/bin/muster, backup, run, /backups]\n");
         write("etc/keeper/broken.yaml", "password: {hunter2\n");
         write("keeper/keeper.log", LOG);
         write("keeper/logs/registry-node.log", "x hunter2 \n" + "x".repeat(1 << 20) + "\n" + LOG);
@@ -69,6 +88,11 @@ final class HostPartsTest {
         assertThat(parts.get("logs/node.log")).contains("INFO serving", "INFO the last line");
         assertThat(parts.get("logs/registry-node.log")).contains("INFO serving", "INFO the last line");
         assertThat(parts.get("manifests/orders.json")).contains("/bin/orders", "2g", "-Xmx1g", "east");
+        assertThat(parts.get("manifests/orders.json")).contains("alpha", "auto");
+        assertThat(parts.get("manifests/commands.json"))
+                .contains("/bin/app", "/bin/mysql", "/bin/redis-cli", "7s", "http://alpha/alive");
+        assertThat(parts.get("manifests/mistakes.json")).contains("args", "env");
+        assertThat(parts.get("manifests/backup.json")).contains("/backups");
         assertThat(parts.get("configuration.json"))
                 .contains("--node=n1", "\"MUSTER_HEAP\": \"1g\"", "\"node\": \"n1\"");
         assertThat(parts.get("missing.txt")).contains("manifests/broken.json: not YAML");

@@ -42,6 +42,7 @@ final class SecretsTest {
                 "-----BEGIN RSA PRIVATE KEY-----\\nMIIhunter2\\n-----END RSA PRIVATE KEY-----",
                 "-----BEGIN EC PRIVATE KEY-----\nMIIhunter2\nthe end was cut",
                 "the beginning was cut hunter2\n-----END PRIVATE KEY-----\n",
+                "a.yaml:1: argv: /bin/mysql -phunter2 (expected: the absolute path of a program that can be executed)",
                 "set-cookie: session=hunter2"
             })
     void secretsAreRemoved(String text) {
