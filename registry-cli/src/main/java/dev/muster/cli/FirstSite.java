@@ -4,7 +4,7 @@ package dev.muster.cli;
 import dev.muster.backup.SiteContact;
 import dev.muster.cli.output.NodeProblem;
 import dev.muster.client.MusterClient;
-import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Reason;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
 import java.util.LinkedHashSet;
@@ -19,6 +19,9 @@ import java.util.Set;
  * @param nodes one answer or failure for each known address
  */
 record FirstSite(String clusterId, List<NodeAnswer<NodeStatus>> nodes) {
+    /** The second one is the result of a timeout, as when the network drops all packets. */
+    private static final Set<Reason> NO_ANSWER = Set.of(Reason.UNAVAILABLE, Reason.UNKNOWN_OUTCOME);
+
     /** Asks the endpoints that the user named, and the members that the backup knows. */
     static FirstSite ask(Context context, String clusterId, Optional<SiteContact> contact) {
         Settings settings = context.settings();
@@ -65,7 +68,7 @@ record FirstSite(String clusterId, List<NodeAnswer<NodeStatus>> nodes) {
                 .map(status ->
                         status.clusterId().isEmpty() || status.clusterId().equals(clusterId))
                 .orElseGet(() -> node.failure()
-                        .filter(failure -> failure.reason() != MusterException.Reason.UNAVAILABLE)
+                        .filter(failure -> !NO_ANSWER.contains(failure.reason()))
                         .isPresent());
     }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.muster.backup.FollowedSite;
 import dev.muster.cli.Shell.Run;
 import dev.muster.client.Member;
+import dev.muster.client.MusterException.Reason;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeRole;
 import dev.muster.client.NodeStatus;
@@ -97,6 +98,18 @@ final class StandbyCommandTest {
         run = promote("--yes");
         assertThat(run.exitCode()).isZero();
         assertThat(run.talk()).contains("127.0.0.1:7440 is a node of another cluster\n");
+    }
+
+    @Test
+    void aTimeoutIsNoAnswerButARefusalIs() {
+        shell.muster.cluster.elsewhere.set(
+                0, NodeAnswer.failed("127.0.0.1:7440", FakeMuster.refused(Reason.UNAUTHENTICATED, "unknown token")));
+        assertThat(promote().exitCode()).isEqualTo(ExitCode.REFUSED.number());
+
+        shell.muster.cluster.elsewhere.set(
+                0,
+                NodeAnswer.failed("127.0.0.1:7440", FakeMuster.refused(Reason.UNKNOWN_OUTCOME, "no answer in time")));
+        assertThat(promote().exitCode()).isZero();
     }
 
     @Test

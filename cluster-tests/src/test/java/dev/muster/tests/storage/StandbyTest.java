@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,32 +36,42 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A site is lost under load, another one takes over with the followed backup, and the lost site returns. */
+/** A site is cut off under load, another one takes over with the followed backup, and the lost site returns. */
 final class StandbyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CLUSTER = "registry";
     private static final String WIDE = "wide";
     private static final String NARROW = "narrow";
     private static final Pattern REVISION = Pattern.compile("revision (\\d+) of");
+    private static final Pattern PROGRESS = Pattern.compile("(?m)^ *(\\d+) +\\d+ *$");
     private static final int REPLACED = 77;
 
     @Test
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void standbySiteHasTheFollowedRevisionsAndTheReturningSiteEnds() throws IOException {
-        try (TestCluster first =
-                TestCluster.named("standby-first").clusterName(CLUSTER).start()) {
+        try (TestCluster first = TestCluster.named("standby-first")
+                .clusterName(CLUSTER)
+                .badNetwork(true)
+                .start()) {
             first.client().keyspaces().create(KeyspaceSpec.of(WIDE).width(96));
             first.client().keyspaces().create(KeyspaceSpec.of(NARROW).width(63));
             Path folder = first.folder().resolve("followed");
             Path backup = first.folder().resolve("promoted.backup");
-            JavaChild follow = muster(first, "backup", "follow", folder.toString(), "--endpoints", endpoints(first));
-            Load load = first.closedWithCluster(new Load(first.client(b -> b.requestTimeout(Duration.ofSeconds(1)))));
-            follow.awaitOutput("^ *[1-9][0-9]* ", TIMEOUT);
+            String proxies = String.join(",", first.network().endpoints());
+            JavaChild follow = muster(first, "backup", "follow", folder.toString(), "--endpoints", proxies);
+            // Clients at the first site do not use the proxies, and continue after the cut.
+            Load load = first.closedWithCluster(new Load(first.clientOf(first.awaitLeader())));
             load.awaitMore(100);
-            first.nodes().parallelStream().forEach(TestNode::kill);
+            long loaded = Collections.max(load.acknowledged.keySet());
+            await("the backup follows").atMost(TIMEOUT).until(() -> shownRevision(follow) >= loaded);
+            first.nodes().forEach(first.network()::cutClients);
+            load.awaitMore(100);
             load.stop();
             follow.stop();
             long promoted = promote(first, folder, backup);
+            assertThat(promoted).as(follow::output).isGreaterThanOrEqualTo(shownRevision(follow));
+            first.nodes().parallelStream().forEach(TestNode::kill);
+            first.network().heal();
 
             try (TestCluster second = TestCluster.named("standby-second")
                     .clusterName(CLUSTER)
@@ -74,13 +86,23 @@ final class StandbyTest {
         }
     }
 
+    /** Returns the last revision that the command has shown as durable. */
+    private static long shownRevision(JavaChild follow) {
+        return PROGRESS.matcher(follow.output())
+                .results()
+                .mapToLong(line -> Long.parseLong(line.group(1)))
+                .max()
+                .orElse(0);
+    }
+
     private static long promote(TestCluster first, Path folder, Path backup) {
-        JavaChild command = muster(first, "standby", "promote", folder.toString(), backup.toString(), "--yes");
+        JavaChild command =
+                muster(first, "standby", "promote", folder.toString(), backup.toString(), "--yes", "--timeout", "2s");
         assertThat(command.awaitExit(TIMEOUT).code()).as(command::output).isZero();
         assertThat(command.output())
                 .contains("last contact to the first site", "revisions behind", "closed until 'muster keys resume")
-                .contains(first.nodes().stream()
-                        .map(node -> node.endpoint() + " does not answer")
+                .contains(Stream.of(first.network().endpoints())
+                        .map(endpoint -> endpoint + " does not answer")
                         .toList());
         Matcher shown = REVISION.matcher(command.output());
         assertThat(shown.find()).as(command::output).isTrue();
@@ -88,11 +110,14 @@ final class StandbyTest {
     }
 
     private static void assertHasEveryWriteUpTo(long revision, Load load, MusterClient client) {
-        Set<String> expected = new HashSet<>(
-                new TreeMap<>(load.acknowledged).headMap(revision, true).values());
-        assertThat(expected).hasSizeGreaterThan(50);
+        TreeMap<Long, String> writes = new TreeMap<>(load.acknowledged);
+        Collection<String> followed = writes.headMap(revision, true).values();
+        Collection<String> afterTheCut = writes.tailMap(revision, false).values();
+        assertThat(followed).hasSizeGreaterThanOrEqualTo(100);
+        assertThat(afterTheCut).hasSizeGreaterThan(50);
         assertThat(client.lookup(LookupQuery.of("loaded")).instances().stream().map(ServiceInstance::id))
-                .containsAll(expected);
+                .containsAll(followed)
+                .doesNotContainAnyElementsOf(afterTheCut);
     }
 
     private static void assertNumbersAreNew(Load load, MusterClient client) {
