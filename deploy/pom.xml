@@ -189,6 +189,19 @@
           <version>27.0.1</version>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <!-- The schema of cert-manager. The test reads only the types of its fields, and needs no parser. -->
+          <groupId>io.fabric8</groupId>
+          <artifactId>certmanager-model</artifactId>
+          <version>7.9.0</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>com.fasterxml.jackson.core</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
       <build>
         <plugins>

@@ -128,6 +128,9 @@ configure() {
   chown -R --reference "$rack/image/var/lib/muster" "$rack/settings"
 }
 
+# Gives all containers volumes like those of Kubernetes with fsGroup: they belong to root and to the group of the image.
+use_group_volumes() { touch "$rack/group-volumes"; }
+
 # Runs a command in a container, as "docker exec" does. usage: execute CONTAINER COMMAND...
 execute() { exec nsenter --target "$(<"$rack/$1/pid")" --mount --uts --net --pid "$0" become "$rack" "$@"; }
 
@@ -150,6 +153,10 @@ contain() {
   echo "$BASHPID" >"$memory/cgroup.procs"
   mount --make-rprivate /
   chown --reference "$rack/image/var/lib/muster" "$rack/$host/disk"
+  if [[ -e $rack/group-volumes ]]; then
+    chown 0 "$rack/$host/disk"
+    chmod 2770 "$rack/$host/disk"
+  fi
   mount --bind "$rack/image" "$root"
   mount --bind "$rack/$host/disk" "$root/var/lib/muster"
   mount --bind "$rack/names" "$root/etc/hosts"

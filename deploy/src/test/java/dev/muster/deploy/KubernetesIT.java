@@ -2,12 +2,15 @@
 package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.google.gson.Gson;
 import dev.muster.deploy.Script.Result;
 import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +33,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 @Timeout(600)
 final class KubernetesIT {
     private static final Path MANIFESTS = Path.of("kubernetes/muster.yaml");
+    private static final Path CERT_MANAGER = Path.of("kubernetes/certificates.yaml");
     private static final Duration SOON = Duration.ofMinutes(3);
 
     /** Writes certificates and keys as cert-manager does for kubernetes/certificates.yaml. */
@@ -60,11 +64,7 @@ final class KubernetesIT {
     @Test
     void manifestsFollowThePublishedSchema() throws Exception {
         String models = "io.kubernetes.client.openapi.models.V1";
-        try {
-            Class.forName(models + "Pod");
-        } catch (ClassNotFoundException e) {
-            abort("skipped: the schema of Kubernetes is missing; run this test with -Ppackages");
-        }
+        requireSchema(models + "Pod");
         for (Map<?, ?> manifest : manifests()) {
             // Fails if a field is unknown, is missing or has another type.
             Class.forName(models + manifest.get("kind"))
@@ -76,11 +76,56 @@ final class KubernetesIT {
     }
 
     @Test
+    void certificatesFollowThePublishedSchema() throws Exception {
+        String models = "io.fabric8.certmanager.api.model.v1.";
+        requireSchema(models + "Certificate");
+        List<Map<?, ?>> manifests = manifests(CERT_MANAGER);
+        for (Map<?, ?> manifest : manifests) {
+            assertThat(manifest.get("apiVersion")).isEqualTo("cert-manager.io/v1");
+            assertHasType(manifest, Class.forName(models + manifest.get("kind")));
+        }
+        assertThat(manifests).hasSize(5);
+        assertThatThrownBy(() -> assertHasType(
+                        Map.of("spec", Map.of("dnsName", "muster")), Class.forName(models + "Certificate")))
+                .hasMessageContaining("getDnsName");
+    }
+
+    private static void requireSchema(String model) {
+        try {
+            Class.forName(model);
+        } catch (ClassNotFoundException e) {
+            abort("skipped: the schema " + model + " is missing; run this test with -Ppackages");
+        }
+    }
+
+    /** Fails if a field is unknown or has another type. The parser of these models would accept unknown fields. */
+    private static void assertHasType(Object value, Type type) throws NoSuchMethodException {
+        if (type instanceof ParameterizedType list) {
+            assertThat(value).isInstanceOf((Class<?>) list.getRawType());
+            for (Object item : (List<?>) value) {
+                assertHasType(item, list.getActualTypeArguments()[0]);
+            }
+        } else if (value instanceof Map<?, ?> fields) {
+            for (Map.Entry<?, ?> field : fields.entrySet()) {
+                String name = String.valueOf(field.getKey());
+                String getter = "get" + Character.toUpperCase(name.charAt(0)) + name.substring(1);
+                assertHasType(
+                        field.getValue(), ((Class<?>) type).getMethod(getter).getGenericReturnType());
+            }
+        } else if (type.getTypeName().endsWith(".Duration")) {
+            assertThat(value).asString().matches("([0-9]+[hms])+");
+        } else {
+            assertThat(value).isInstanceOf((Class<?>) type);
+        }
+    }
+
+    @Test
     void clusterGrowsShrinksAndIsRestored() throws Exception {
         ContainerImageIT.requireImage();
         rack = Rack.start(folder);
         try {
             rack.load(ContainerImageIT.IMAGE, variables());
+            rack.useGroupVolumes();
             rack.publishNames();
             runCluster();
         } finally {
@@ -129,6 +174,10 @@ final class KubernetesIT {
         }
         awaitMembers(3);
         assertThat(command("muster", "services", "get", "orders")).contains("orders-1");
+        assertThat(command("stat", "-c", "%u:%g %a", "/var/lib/muster")).contains("0:10001 2770");
+        assertThat(rack.execute("muster-0", "muster", "doctor").text())
+                .contains("no backup is registered")
+                .doesNotContain("chmod", "chown");
     }
 
     /** Puts the backup into an empty volume, while no node uses it. */
@@ -184,9 +233,13 @@ final class KubernetesIT {
     }
 
     private static List<Map<?, ?>> manifests() throws IOException {
+        return manifests(MANIFESTS);
+    }
+
+    private static List<Map<?, ?>> manifests(Path file) throws IOException {
         List<Map<?, ?>> manifests = new ArrayList<>();
         new Load(LoadSettings.builder().build())
-                .loadAllFromString(Files.readString(MANIFESTS))
+                .loadAllFromString(Files.readString(file))
                 .forEach(manifest -> manifests.add((Map<?, ?>) manifest));
         return manifests;
     }

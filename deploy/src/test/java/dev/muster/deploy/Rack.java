@@ -94,6 +94,11 @@ final class Rack {
                 Stream.concat(Stream.of(image.toString()), Stream.of(variables)).toArray(String[]::new));
     }
 
+    /** Gives all containers volumes that belong to root and to the group of the image, as Kubernetes does. */
+    void useGroupVolumes() throws IOException, InterruptedException {
+        rack("use_group_volumes");
+    }
+
     /** Replaces the files in the folder /etc/muster of all containers. */
     void configure(Path settings) throws IOException, InterruptedException {
         rack("configure", settings.toString());

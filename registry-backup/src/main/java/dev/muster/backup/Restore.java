@@ -3,6 +3,7 @@ package dev.muster.backup;
 
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
@@ -45,7 +46,17 @@ public final class Restore {
         }
         Files.createDirectories(data);
         if (FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
+            restrictToOwner(data);
+        }
+    }
+
+    private static void restrictToOwner(Path data) throws IOException {
+        try {
             Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
+        } catch (FileSystemException notTheOwner) {
+            // A volume of Kubernetes belongs to root, and the node writes to it as a member of its group. The node
+            // accepts
+            // such a folder as it is. If the folder cannot be written, the next step fails.
         }
     }
 }

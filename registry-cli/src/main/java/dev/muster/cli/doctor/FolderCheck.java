@@ -23,6 +23,8 @@ final class FolderCheck implements Check {
     private static final int MAX_FILES = 10_000;
     private static final int DEPTH = 3;
     private static final String ROOT_OF_DISK = "lost+found";
+    /** The bits of the mode that Kubernetes sets on a volume: setgid, and all permissions of the group. */
+    private static final int SHARED_WITH_GROUP = 0b10_000_111_000;
 
     private final Path data;
     private final Optional<String> user;
@@ -48,11 +50,16 @@ final class FolderCheck implements Check {
                     "run this as root or as the user of the node; if it is no folder, correct `data`"));
         }
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(data);
+        if (isVolume() && !permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
+            return List.of();
+        }
         if (permissions.contains(PosixFilePermission.OTHERS_READ)
                 || permissions.contains(PosixFilePermission.OTHERS_WRITE)
                 || permissions.contains(PosixFilePermission.GROUP_WRITE)) {
             return List.of(Finding.problem(
-                    SUBJECT, "other users have access to the data folder " + data, "run 'chmod 700 " + data + "'"));
+                    SUBJECT,
+                    "other users have access to the data folder " + data,
+                    "run 'chmod " + (isVolume() ? "o= " : "700 ") + data + "'"));
         }
         String owner = user.isPresent() ? user.get() : owner(data);
         return foreignFile(owner)
@@ -62,6 +69,12 @@ final class FolderCheck implements Check {
                         "run 'chown -R " + owner + ": " + data + "' as root"))
                 .stream()
                 .toList();
+    }
+
+    /** A volume of Kubernetes belongs to root, and the node uses it through its group. Mode 700 would lock the node out. */
+    private boolean isVolume() throws IOException {
+        return Files.getAttribute(data, "unix:uid").equals(0)
+                && ((int) Files.getAttribute(data, "unix:mode") & SHARED_WITH_GROUP) == SHARED_WITH_GROUP;
     }
 
     /** Returns the first file that belongs to somebody else. The node may delete files meanwhile. */
