@@ -32,18 +32,21 @@ mkdir -p "$layout/blobs/sha256" "$work/debs" "$system"/{usr/bin,etc,lib,lib64,op
 unpack() {
   local package file library
   (cd "$work/debs" && apt-get download -qq "${packages[@]}")
+  # Older packages have their files in /bin and /lib, newer ones in /usr.
+  mkdir -p "$work"/unpacked/usr/{bin,lib}
+  ln -s usr/bin usr/lib "$work/unpacked"
   for file in "$work"/debs/*.deb; do
     package=$(dpkg-deb --field "$file" Package)
     dpkg-deb --field "$file" >"$system/var/lib/dpkg/status.d/$package"
-    dpkg-deb --extract "$file" "$work/unpacked"
+    dpkg-deb --fsys-tarfile "$file" | tar --extract --preserve-permissions --keep-directory-symlink -C "$work/unpacked"
   done
   ln -s usr/bin "$system/bin"
-  cp -L "$work/unpacked/bin/bash-static" "$system/usr/bin/bash"
-  cp "$work/unpacked/bin/busybox" "$system/usr/bin/busybox"
+  cp -L "$work/unpacked/usr/bin/bash-static" "$system/usr/bin/bash"
+  cp "$work/unpacked/usr/bin/busybox" "$system/usr/bin/busybox"
   for program in $("$system/usr/bin/busybox" --list); do
     [[ -e $system/usr/bin/$program ]] || ln -s busybox "$system/usr/bin/$program"
   done
-  find "$work"/unpacked/{,usr/}lib -name '*.so.*' -not -path '*/gconv/*' -not -path '*/gdb/*' | while read -r library; do
+  find "$work/unpacked/usr/lib" -name '*.so.*' -not -path '*/gconv/*' -not -path '*/gdb/*' | while read -r library; do
     cp -L "$library" "$system/lib/${library##*/}"
   done
   for library in "$system"/lib/ld-linux*; do ln -s "../lib/${library##*/}" "$system/lib64/"; done

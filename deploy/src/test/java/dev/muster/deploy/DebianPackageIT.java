@@ -77,7 +77,7 @@ final class DebianPackageIT {
             "echo muster muster/delete-data boolean true | debconf-set-selections;"
                     + " DEBIAN_FRONTEND=noninteractive script -qec 'dpkg --purge muster' /dev/null"
         }) {
-            assertThat(debian.succeeds(withoutAnswer)).contains("/var/lib/muster-keeper and /etc/muster stay");
+            assertThat(debian.succeeds(withoutAnswer)).contains("/var/lib/muster-nginx and /etc/muster stay");
             assertThat(debian.succeeds(DATA)).as(withoutAnswer).isEqualTo(data);
             debian.install(Debian.PACKAGE);
         }
@@ -86,7 +86,9 @@ final class DebianPackageIT {
         assertThat(debian.succeeds(DATA)).as("data after the answer no").isEqualTo(data);
 
         debian.install(Debian.PACKAGE);
-        debian.answer("dpkg --purge muster", QUESTION, "yes");
+        debian.succeeds("mkdir /var/lib/muster-nginx; touch /var/lib/muster-nginx/orders.conf");
+        assertThat(debian.answer("dpkg --purge muster", QUESTION, "yes"))
+                .contains("/var/lib/muster-keeper", "/var/lib/muster-nginx", "/etc/muster");
         assertThat(debian.on("ls -d /var/lib/muster* /etc/muster /opt/muster /usr/bin/muster 2>/dev/null")
                         .text())
                 .as("files after the answer yes")
