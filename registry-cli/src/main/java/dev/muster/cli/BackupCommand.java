@@ -9,9 +9,11 @@ import dev.muster.backup.FollowedSite;
 import dev.muster.backup.Restore;
 import dev.muster.cli.output.BackupView;
 import dev.muster.cli.output.Output;
+import dev.muster.client.AccessList;
 import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
 import dev.muster.config.FileProblem;
+import dev.muster.tls.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -89,7 +91,8 @@ final class BackupCommand {
             description = {
                 "Creates a principal 'backup' that may only take backups, with a token, and prints the manifest of a unit that "
                         + "runs 'muster backup run' with these options.",
-                "Needs the permission 'operate'. The manifest contains the endpoints and certificates of this command.",
+                "Needs the permission 'operate'. The manifest contains the endpoints and certificates of this command. "
+                        + "The certificate of an operator is therefore refused: use another one, and the token of an operator.",
                 "Example: muster backup schedule /backups --out /etc/muster/backup.token >/etc/muster/keeper/backup.yaml"
             })
     int schedule(
@@ -112,8 +115,18 @@ final class BackupCommand {
         String manifest = BackupManifest.text(
                 context.settings(), folder, plan, token, Path.of(System.getProperty("muster.home", "/opt/muster")));
         return context.withClient(client -> {
+                    AccessList access = client.access().list();
+                    context.settings()
+                            .tls()
+                            .flatMap(TlsFiles::certificate)
+                            .ifPresent(certificate -> BackupCredentials.checkCertificate(access, certificate));
                     BackupCredentials.create(client.access(), Instant.now(), token);
                     context.console().data(manifest);
+                    if (access.open()) {
+                        context.output()
+                                .talk("warning: access is open, so every caller may do everything; the token limits the"
+                                        + " unit only after 'muster access restrict'");
+                    }
                     context.output()
                             .talk("next: let the user of the keeper read " + token + " and write to " + folder
                                     + ", then restart the keeper");

@@ -4,12 +4,18 @@ package dev.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.Shell.Run;
+import dev.muster.client.AccessRole;
+import dev.muster.client.AccessRule;
+import dev.muster.client.Credential;
+import dev.muster.client.Permission;
 import dev.muster.client.Principal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +47,39 @@ final class BackupScheduleTest {
         assertThat(refused.talk()).contains("backup, operator", "'muster access grant backup backup'");
         assertThat(shell.muster.access.tokens).isEmpty();
         assertThat(folder.resolve("token")).doesNotExist();
+    }
+
+    @Test
+    void theCertificateOfAnOperatorIsNotHandedToTheUnit() {
+        Path tls = folder.resolve("tls");
+        assertThat(shell.run("tls", "init", "--nodes", "n1=127.0.0.1", "--dir", tls.toString())
+                        .exitCode())
+                .isZero();
+        shell.muster.access.roles.add(
+                new AccessRole("boss", List.of(new AccessRule(Set.of(Permission.OPERATE), "*", "*"))));
+        shell.muster.access.principals.add(new Principal(
+                "alice", List.of("boss"), List.of(new Credential("c", Optional.of("operator"), Optional.empty()))));
+        shell.environment.put("MUSTER_CACERT", tls + "/ca.pem");
+        shell.environment.put("MUSTER_CERT", tls + "/operator.pem");
+        shell.environment.put("MUSTER_KEY", tls + "/operator-key.pem");
+
+        Run refused = schedule(folder, "token");
+
+        assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED.number());
+        assertThat(refused.data()).isEmpty();
+        assertThat(refused.talk()).contains("operator.pem", "principal alice", "--token-file");
+        assertThat(shell.muster.access.tokens).isEmpty();
+
+        shell.environment.put("MUSTER_CERT", tls + "/n1.pem");
+        shell.environment.put("MUSTER_KEY", tls + "/n1-key.pem");
+        assertThat(schedule(folder, "token").exitCode()).isZero();
+    }
+
+    @Test
+    void openAccessIsMentioned() {
+        assertThat(schedule(folder, "first").talk()).doesNotContain("warning");
+        shell.muster.access.open = true;
+        assertThat(schedule(folder, "second").talk()).contains("warning: access is open", "'muster access restrict'");
     }
 
     @Test

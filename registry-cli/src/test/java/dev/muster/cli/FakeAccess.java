@@ -15,13 +15,15 @@ import java.util.Optional;
 final class FakeAccess implements AccessAdmin {
     static final String TOKEN = "a-token";
 
+    boolean open;
+    final List<AccessRole> roles = new ArrayList<>();
     final List<Principal> principals = new ArrayList<>();
     /** The principals for which a token was created. */
     final List<String> tokens = new ArrayList<>();
 
     @Override
     public AccessList list() {
-        return new AccessList(false, List.of(), principals);
+        return new AccessList(open, roles, principals);
     }
 
     @Override
