@@ -103,11 +103,15 @@ groups:
           description: >-
             'hosts.sh renew' or 'muster tls renew' issues new certificates. Nodes use replaced files without a restart.
 
-      # For daily backups. For others, change 26 hours to a little more than the time between two of yours, and 2d to twice
-      # that time.
+      # The first part follows the interval of 'muster backup run'. The second part expects daily backups if you save them in
+      # another way. For others, change 26 hours to a little more than the time between two of yours, and 2d to twice that time.
       - alert: MusterBackupTooOld
         expr: >-
-          time() - max by (job) (max_over_time(muster_backup_last_success_timestamp_seconds[2d])) > 26 * 3600
+          time() - (max by (job) (muster_backup_due_timestamp_seconds) > 0) > 3600
+          or (
+            time() - max by (job) (max_over_time(muster_backup_last_success_timestamp_seconds[2d])) > 26 * 3600
+            unless max by (job) (muster_backup_due_timestamp_seconds) > 0
+          )
         for: 1h
         labels: {severity: warning}
         annotations:

@@ -104,6 +104,27 @@ tests:
                 'muster events ls --type keeper-lost' names the host. Its processes may still run, but they are not listed, and
                 nothing restarts them. Start the keeper there. If the host was removed, silence this alert for a week.
 
+  - name: backups that are not daily
+    interval: 5m
+    input_series:
+      - {series: 'muster_backup_due_timestamp_seconds{job="hourly", instance="a"}', values: '3600x360'}
+      - {series: 'muster_backup_last_success_timestamp_seconds{job="hourly", instance="a"}', values: '1x360'}
+      - {series: 'muster_backup_due_timestamp_seconds{job="weekly", instance="b"}', values: '604800x360'}
+      - {series: 'muster_backup_last_success_timestamp_seconds{job="weekly", instance="b"}', values: '1x360'}
+      - {series: 'muster_backup_due_timestamp_seconds{job="by hand", instance="c"}', values: '0x360'}
+      - {series: 'muster_backup_last_success_timestamp_seconds{job="by hand", instance="c"}', values: '1x360'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="MusterBackupTooOld", alertstate="firing"}', eval_time: 2h50m, exp_samples: []}
+      - expr: count by (job) (ALERTS{alertname="MusterBackupTooOld", alertstate="firing"})
+        eval_time: 3h10m
+        exp_samples:
+          - {labels: '{job="hourly"}', value: 1}
+      - expr: count by (job) (ALERTS{alertname="MusterBackupTooOld", alertstate="firing"})
+        eval_time: 29h
+        exp_samples:
+          - {labels: '{job="hourly"}', value: 1}
+          - {labels: '{job="by hand"}', value: 1}
+
   - name: no node
     interval: 1m
     input_series: []

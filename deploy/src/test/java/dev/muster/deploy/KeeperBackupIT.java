@@ -66,6 +66,10 @@ final class KeeperBackupIT {
             Files.writeString(backups.resolve("muster-2026-01-01T000000Z.backup"), "damaged");
             awaitStatus(operator, "/muster-2026-01-01T000000Z.backup: not a complete backup");
             await().atMost(LONGEST_WAIT).until(() -> metrics(port).contains("muster_backups{state=\"failing\"} 1"));
+
+            muster(keeperData(), "keeper", "stop", "backup");
+            awaitStatus(operator, "/all backups: 'muster backup run' has ended");
+            assertThat(metrics(port)).containsPattern("(?m)^muster_backup_due_timestamp_seconds [1-9]");
         } finally {
             end(keeper, node);
         }

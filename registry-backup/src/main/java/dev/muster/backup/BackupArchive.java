@@ -124,10 +124,13 @@ public final class BackupArchive {
         }
     }
 
-    /** Deletes the oldest backups until this number is left. */
-    public void keep(int newest) throws IOException {
+    /**
+     * Keeps this number of backups: the newest one and those right before it. Backups with a later time come from a clock
+     * that was or is wrong, so their age is unknown. They stay, and do not count. Deletes nothing if the newest one is gone.
+     */
+    public void keep(int count, Entry newest) throws IOException {
         List<Entry> all = entries();
-        for (Entry old : all.subList(0, Math.max(0, all.size() - newest))) {
+        for (Entry old : all.subList(0, Math.max(0, all.indexOf(newest) + 1 - count))) {
             DurableFile.delete(old.file());
         }
     }

@@ -54,9 +54,10 @@ final class BackupArchiveTest {
         Entry second = save("2026-01-01T09:00:00Z");
         Entry third = save("2026-01-01T10:00:00Z");
 
-        archive.keep(5);
+        archive.keep(5, third);
+        archive.keep(1, archive.next(NOW));
         assertThat(archive.entries()).hasSize(3);
-        archive.keep(2);
+        archive.keep(2, third);
 
         assertThat(archive.entries()).containsExactly(second, third);
         assertThat(folder).isDirectoryContaining("glob:**/before-upgrade.backup");

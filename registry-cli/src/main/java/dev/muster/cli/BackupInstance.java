@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.backup.BackupArchive.Whole;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
@@ -31,18 +32,32 @@ final class BackupInstance {
     /** Why the last regular backup failed. */
     static final String PROBLEM = "problem";
 
+    /** Ends the id of the instance that {@link #last} describes. The metrics of the nodes know it, too. */
+    static final String LAST = "-last";
+
     private static final int MAX_HOST_CHARS = 64;
 
     private BackupInstance() {}
 
     /** Describes a folder on this host that follows the registry. */
     static ServiceInstance followed(Path folder) {
-        return describe(folder, "");
+        return describe(folder, "", "");
     }
 
     /** Describes a folder on this host with regular backups. Its id begins with the name of the host, for events. */
     static ServiceInstance regular(Path folder, Duration interval) {
-        return describe(folder, idPrefix(host())).metadata(INTERVAL, interval.toString());
+        return describe(folder, idPrefix(host()), "").metadata(INTERVAL, interval.toString());
+    }
+
+    /** Describes the last good backup in such a folder. This instance has no lease, so it stays when the process ends. */
+    static ServiceInstance last(Path folder, Duration interval, Whole backup) {
+        return withLastGood(describe(folder, idPrefix(host()), LAST).metadata(INTERVAL, interval.toString()), backup);
+    }
+
+    /** Returns a copy with the time and the revision of this backup. */
+    static ServiceInstance withLastGood(ServiceInstance instance, Whole backup) {
+        return instance.metadata(LAST_GOOD, backup.entry().time().toString())
+                .metadata(REVISION, Long.toUnsignedString(backup.summary().revision()));
     }
 
     /** Uses only characters that are valid at each feature level. */
@@ -51,11 +66,11 @@ final class BackupInstance {
         return name.substring(Math.max(0, name.length() - MAX_HOST_CHARS)).replaceFirst("^-+", "");
     }
 
-    private static ServiceInstance describe(Path folder, String idPrefix) {
+    private static ServiceInstance describe(Path folder, String idPrefix, String idSuffix) {
         String host = host();
         String path = folder.toAbsolutePath().normalize().toString();
         // Host names and paths can contain characters that are invalid in an instance id.
-        String id = idPrefix + String.format("%08x", (host + ":" + path).hashCode());
+        String id = idPrefix + String.format("%08x", (host + ":" + path).hashCode()) + idSuffix;
         return ServiceInstance.of(InstanceKey.of(NAMESPACE, SERVICE, id))
                 // An instance needs an endpoint, but a backup has no port. The metadata contains the real host name.
                 .endpoint(new Endpoint("folder", "file", "localhost", 1))

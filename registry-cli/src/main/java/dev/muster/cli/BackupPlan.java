@@ -25,6 +25,8 @@ final class BackupPlan {
     private static final Duration MAX_PROGRAM_TIME = Duration.ofHours(1);
     /** With shorter intervals, a round may take longer than one, so that a busy machine raises no false alarm. */
     private static final Duration MIN_ROUND_TIME = Duration.ofMinutes(1);
+    /** The alert MusterBackupTooOld waits as long. */
+    private static final Duration MAX_DELAY = Duration.ofHours(2);
 
     @Option(
             names = "--every",
@@ -51,6 +53,11 @@ final class BackupPlan {
     /** Returns whether backups can be saved at this interval. */
     static boolean isInterval(Duration interval) {
         return interval.compareTo(MIN_INTERVAL) >= 0 && interval.compareTo(MAX_INTERVAL) <= 0;
+    }
+
+    /** Returns from which age on the newest backup is too old. Leaves time to save and copy the next one. */
+    static Duration maxAge(Duration interval) {
+        return interval.plus(min(max(interval, MIN_ROUND_TIME), MAX_DELAY));
     }
 
     /** @throws CliException if a value is invalid */

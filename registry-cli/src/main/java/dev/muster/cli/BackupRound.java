@@ -5,6 +5,7 @@ import dev.muster.backup.BackupArchive;
 import dev.muster.backup.BackupArchive.Entry;
 import dev.muster.backup.BackupArchive.Whole;
 import dev.muster.backup.BackupSummary;
+import dev.muster.client.Change;
 import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
 import dev.muster.config.FileProblem;
@@ -18,21 +19,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One round of regular backups: saves a backup if one is due, restores it on trial, reads all kept backups, hands the new one
- * to the program of the user, and deletes old ones. After a failure, the next round continues where this one has
- * stopped. Not thread-safe.
+ * to the program of the user, deletes old ones, and registers the new one as the last good backup. After a failure, the next
+ * round continues where this one has stopped. Not thread-safe.
  */
 final class BackupRound {
     private final Context context;
     private final MusterClient client;
+    private final Path folder;
     private final BackupPlan plan;
     private final BackupArchive archive;
     private Optional<Whole> newest = Optional.empty();
+    /** The last backup that this process has saved. */
+    private @Nullable Entry saved;
     /** The backup that was restored on trial and handed to the program. */
     private @Nullable Entry completed;
 
     BackupRound(Context context, MusterClient client, Path folder, BackupPlan plan) {
         this.context = context;
         this.client = client;
+        this.folder = folder;
         this.plan = plan;
         this.archive = new BackupArchive(folder);
     }
@@ -77,7 +82,12 @@ final class BackupRound {
         if (!damaged.isEmpty()) {
             throw damage(damaged);
         }
-        archive.keep(plan.keep());
+        // The time of any other backup can come from a wrong clock, so that it is older than those that would be
+        // deleted.
+        if (current.entry().equals(saved)) {
+            archive.keep(plan.keep(), current.entry());
+        }
+        client.writeDirect(Change.register(BackupInstance.last(folder, plan.every(), current)));
     }
 
     /** Returns the newest backup, which is saved now if the last one is too old. */
@@ -90,9 +100,10 @@ final class BackupRound {
             }
         }
         Entry next = archive.next(now);
-        BackupSummary saved = BackupCommand.save(context, client, next.file(), Consistency.LINEARIZABLE);
-        BackupCommand.showSaved(context.output(), next.file(), saved);
-        return new Whole(next, saved);
+        BackupSummary summary = BackupCommand.save(context, client, next.file(), Consistency.LINEARIZABLE);
+        saved = next;
+        BackupCommand.showSaved(context.output(), next.file(), summary);
+        return new Whole(next, summary);
     }
 
     private static CliException damage(List<IOException> damaged) {

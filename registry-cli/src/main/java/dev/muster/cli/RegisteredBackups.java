@@ -3,6 +3,7 @@ package dev.muster.cli;
 
 import dev.muster.cli.output.BackupLag;
 import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.Durations;
 import dev.muster.cli.output.RegularBackup;
 import dev.muster.client.Consistency;
 import dev.muster.client.InstanceStatus;
@@ -15,12 +16,13 @@ import dev.muster.client.ServiceInstance;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads what {@link BackupRegistration} and {@link RegularBackupRegistration} have registered. Stateless. */
+/** Reads what {@code muster backup follow} and {@code muster backup run} have registered. Stateless. */
 final class RegisteredBackups {
     private RegisteredBackups() {}
 
@@ -31,38 +33,69 @@ final class RegisteredBackups {
                 .mapToLong(status -> status.position().revision())
                 .max()
                 .orElse(0);
+        List<ServiceInstance> all = instances(client);
+        Map<String, ServiceInstance> byId = new HashMap<>();
+        all.forEach(instance -> byId.put(instance.id(), instance));
+        return all.stream()
+                .filter(instance -> !isLast(instance) || !byId.containsKey(processId(instance)))
+                .map(instance ->
+                        report(instance, byId.getOrDefault(instance.id() + BackupInstance.LAST, instance), newest, now))
+                .toList();
+    }
+
+    private static List<ServiceInstance> instances(MusterClient client) {
         try {
-            return client
-                    .lookup(LookupQuery.of(BackupInstance.SERVICE)
+            return client.lookup(LookupQuery.of(BackupInstance.SERVICE)
                             .namespace(BackupInstance.NAMESPACE)
                             .withNotServing()
                             .consistency(Consistency.LOCAL))
-                    .instances()
-                    .stream()
-                    .map(instance -> report(instance, newest, now))
-                    .toList();
+                    .instances();
         } catch (MusterException unavailable) {
             return List.of();
         }
     }
 
-    private static BackupReport report(ServiceInstance instance, long newest, Instant now) {
+    private static boolean isLast(ServiceInstance instance) {
+        return instance.id().endsWith(BackupInstance.LAST);
+    }
+
+    private static String processId(ServiceInstance last) {
+        return last.id().substring(0, last.id().length() - BackupInstance.LAST.length());
+    }
+
+    /** {@code last} knows the last good backup if the process has not found one yet. */
+    private static BackupReport report(ServiceInstance instance, ServiceInstance last, long newest, Instant now) {
         BackupLag lag = lag(instance, newest);
-        Map<String, String> metadata = instance.metadata();
-        return parse(metadata, BackupInstance.INTERVAL, Duration::parse)
-                .filter(BackupPlan::isInterval)
-                .<BackupReport>map(interval -> {
-                    Optional<Instant> lastGood = parse(metadata, BackupInstance.LAST_GOOD, Instant::parse);
-                    Duration age = Duration.between(lastGood.orElse(now), now);
-                    return new RegularBackup(
-                            lag,
-                            lastGood,
-                            // The clocks of two hosts differ a little.
-                            age.isNegative() ? Duration.ZERO : age,
-                            interval,
-                            metadata.getOrDefault(BackupInstance.PROBLEM, ""));
-                })
-                .orElse(lag);
+        Optional<Duration> interval = parse(instance.metadata(), BackupInstance.INTERVAL, Duration::parse)
+                .filter(BackupPlan::isInterval);
+        if (interval.isEmpty()) {
+            return lag;
+        }
+        Optional<Instant> lastGood = lastGood(instance).or(() -> lastGood(last));
+        // The clocks of two hosts differ a little.
+        Duration age = Duration.between(lastGood.filter(now::isAfter).orElse(now), now);
+        String problem = problem(instance, interval.get(), age);
+        return new RegularBackup(
+                new BackupLag(lag.host(), lag.folder(), lag.revision(), lag.behind(), !problem.isEmpty()),
+                lastGood,
+                age,
+                interval.get(),
+                problem);
+    }
+
+    private static Optional<Instant> lastGood(ServiceInstance instance) {
+        return parse(instance.metadata(), BackupInstance.LAST_GOOD, Instant::parse);
+    }
+
+    private static String problem(ServiceInstance instance, Duration interval, Duration age) {
+        if (isLast(instance)) {
+            return "'muster backup run' has ended (start it, or forget the folder with 'muster services deregister"
+                    + " --namespace " + instance.namespace() + " " + instance.service() + "/" + instance.id() + "')";
+        }
+        String reported = instance.metadata().getOrDefault(BackupInstance.PROBLEM, "");
+        return reported.isEmpty() && age.compareTo(BackupPlan.maxAge(interval)) > 0
+                ? "too old (expected: one every " + Durations.rough(interval) + ")"
+                : reported;
     }
 
     private static BackupLag lag(ServiceInstance instance, long newest) {

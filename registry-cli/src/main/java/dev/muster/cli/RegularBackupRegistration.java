@@ -44,13 +44,11 @@ final class RegularBackupRegistration implements AutoCloseable {
 
     /** Publishes the result of a round. Returns at once; the client repeats it until the registry has it. */
     void report(BackupRound.Result result) {
-        Map<String, String> metadata = new TreeMap<>(registration.instance().metadata());
-        result.newest().ifPresent(newest -> {
-            metadata.put(BackupInstance.LAST_GOOD, newest.entry().time().toString());
-            metadata.put(
-                    BackupInstance.REVISION,
-                    Long.toUnsignedString(newest.summary().revision()));
-        });
+        ServiceInstance before = registration.instance();
+        Map<String, String> metadata = new TreeMap<>(result.newest()
+                .map(newest -> BackupInstance.withLastGood(before, newest))
+                .orElse(before)
+                .metadata());
         metadata.remove(BackupInstance.PROBLEM);
         if (!result.problem().isEmpty()) {
             metadata.put(BackupInstance.PROBLEM, shorten(TerminalText.line(result.problem())));

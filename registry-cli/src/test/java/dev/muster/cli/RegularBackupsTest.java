@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.output.Console;
+import dev.muster.client.Change;
+import dev.muster.client.Consistency;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterException.Reason;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class RegularBackupsTest {
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
 
     @TempDir
     private Path root;
@@ -84,8 +87,61 @@ final class RegularBackupsTest {
         run("--every", "24h");
 
         awaitReport(InstanceStatus.UP);
-        assertThat(shell.muster.asked).isEmpty();
+        assertThat(shell.muster.asked).doesNotContain(Consistency.LINEARIZABLE);
         assertThat(files()).containsExactly(young);
+    }
+
+    @Test
+    void aBackupWithATimeInTheFutureDoesNotReplaceTheNewOne() throws IOException {
+        Path old = save("2026-01-01T000000Z");
+        Path future = save(name(Instant.now().plus(Duration.ofDays(2000))));
+
+        run("--keep", "1");
+
+        Instant saved = Instant.parse(metadata(awaitReport(InstanceStatus.UP)).get("last-good"));
+        assertThat(files())
+                .containsExactlyInAnyOrder(folder.resolve("muster-" + name(saved) + ".backup"), future)
+                .doesNotContain(old);
+    }
+
+    /** After a clock was set back, it reaches the time of a backup that is older than those with earlier names. */
+    @Test
+    void onlyANewBackupReplacesOthers() throws IOException {
+        Path earlier = save(name(Instant.now().minusSeconds(7200)));
+        Path later = save(name(Instant.now().minusSeconds(3600)));
+
+        run("--keep", "1");
+
+        awaitReport(InstanceStatus.UP);
+        assertThat(files()).containsExactlyInAnyOrder(earlier, later);
+    }
+
+    @Test
+    void theLastGoodBackupIsRegisteredWithoutALease() {
+        run();
+
+        Map<String, String> reported = metadata(awaitReport(InstanceStatus.UP));
+
+        assertThat(shell.muster.asked).last().isInstanceOfSatisfying(Change.Register.class, last -> {
+            assertThat(last.instance().id())
+                    .isEqualTo(shell.muster.registration.join().instance().id() + "-last");
+            assertThat(last.instance().metadata()).isEqualTo(reported).containsKeys("interval", "last-good");
+        });
+    }
+
+    /** Counts rounds instead of seconds: one starts in each interval, and the first one after the damage has to report it. */
+    @Test
+    void damageBetweenTwoRoundsIsReportedByTheNextOne() throws IOException {
+        run("--every", "1s");
+        awaitReport(InstanceStatus.UP);
+        List<InstanceUpdate> reports = shell.muster.registration.join().updates;
+
+        Files.writeString(folder.resolve("muster-2026-01-01T000000Z.backup"), "damaged");
+        int before = reports.size();
+
+        // The first report can come from a round that was already running.
+        await().atMost(LONGEST_WAIT).until(() -> reports.size() > before + 1);
+        assertThat(metadata(reports.get(before + 1)).get("problem")).contains("not a complete backup");
     }
 
     @Test
@@ -107,9 +163,9 @@ final class RegularBackupsTest {
         bytes[40] ^= 1;
         Files.write(damaged, bytes);
 
-        run("--every", "10s", "--keep", "1");
+        run("--every", INTERVAL.toSeconds() + "s", "--keep", "1");
 
-        assertThat(metadata(awaitReport(InstanceStatus.DOWN)).get("problem"))
+        assertThat(metadata(firstReport()).get("problem"))
                 .startsWith(damaged + ": not a complete backup")
                 .contains("offset 12");
         assertThat(files()).as("a new one, and nothing deleted").hasSizeGreaterThanOrEqualTo(3);
@@ -122,9 +178,9 @@ final class RegularBackupsTest {
     void aMissingPermissionIsReportedUntilItIsGranted() {
         shell.muster.refusal = FakeMuster.refused(Reason.PERMISSION_DENIED, "backup lacks the permission BACKUP");
 
-        run("--every", "10s");
+        run("--every", INTERVAL.toSeconds() + "s");
 
-        assertThat(metadata(awaitReport(InstanceStatus.DOWN)))
+        assertThat(metadata(firstReport()))
                 .containsEntry("problem", "backup lacks the permission BACKUP [PERMISSION_DENIED]")
                 .doesNotContainKey("last-good");
         shell.muster.refusal = null;
@@ -135,10 +191,9 @@ final class RegularBackupsTest {
     void aFolderThatIsNotMountedIsReportedUntilItIs() throws IOException {
         Files.delete(folder);
 
-        run("--every", "10s");
+        run("--every", INTERVAL.toSeconds() + "s");
 
-        assertThat(metadata(awaitReport(InstanceStatus.DOWN)).get("problem"))
-                .isEqualTo(folder + ": there is no such file or folder");
+        assertThat(metadata(firstReport()).get("problem")).isEqualTo(folder + ": there is no such file or folder");
         Files.createDirectory(folder);
         awaitReport(InstanceStatus.UP);
     }
@@ -271,6 +326,14 @@ final class RegularBackupsTest {
         command.addAll(List.of(options));
         running = CompletableFuture.supplyAsync(() -> shell.run(command.toArray(String[]::new)))
                 .orTimeout(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /** Returns the first report, which has to be a problem and to arrive within one interval. */
+    private InstanceUpdate firstReport() {
+        List<InstanceUpdate> reports = shell.muster.registration.join().updates;
+        await().pollInterval(Duration.ofMillis(20)).atMost(INTERVAL).until(() -> !reports.isEmpty());
+        assertThat(reports.get(0).status()).contains(InstanceStatus.DOWN);
+        return reports.get(0);
     }
 
     /** Waits until the last report has this status. */

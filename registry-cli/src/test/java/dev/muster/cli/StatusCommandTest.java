@@ -176,6 +176,57 @@ final class StatusCommandTest {
     }
 
     @Test
+    void regularBackupIsTooOldSoonAfterItsInterval() {
+        threeNodes();
+        listBackups(
+                regularBackup("daily", "PT24H", Duration.ofHours(25)),
+                regularBackup("late", "PT24H", Duration.ofHours(27)),
+                regularBackup("weekly", "PT168H", Duration.ofDays(6)),
+                regularBackup("often", "PT10M", Duration.ofMinutes(21)));
+
+        Run run = shell.run("status");
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.talk()).isEqualTo("""
+                backup in vault:/daily: last good one 1 d ago
+                warning: backup in vault:/late: too old (expected: one every 1 d); last good one 1 d ago
+                backup in vault:/weekly: last good one 6 d ago
+                warning: backup in vault:/often: too old (expected: one every 10 min); last good one 21 min ago
+                """);
+    }
+
+    @Test
+    void lastGoodBackupIsShownAfterItsProcessHasEnded() {
+        threeNodes();
+        ServiceInstance process = regularBackup("b", "PT24H", Duration.ofMinutes(70));
+        ServiceInstance last =
+                ServiceInstance.of(InstanceKey.of("muster", "backup", "b-last")).metadata(process.metadata());
+
+        listBackups(process, last);
+        assertThat(shell.run("status").talk()).isEqualTo("backup in vault:/b: last good one 1 h ago\n");
+
+        listBackups(process.metadata(Map.of("host", "vault", "folder", "/b", "interval", "PT24H")), last);
+        assertThat(shell.run("status").talk()).isEqualTo("backup in vault:/b: last good one 1 h ago\n");
+
+        listBackups(last);
+        assertThat(shell.run("status").talk())
+                .isEqualTo(
+                        "warning: backup in vault:/b: 'muster backup run' has ended (start it, or forget the folder"
+                                + " with 'muster services deregister --namespace muster backup/b-last'); last good one 1 h ago\n");
+        assertThat(shell.run("status", "-w", "json").data()).contains("\"stale\": true");
+    }
+
+    private static ServiceInstance regularBackup(String id, String interval, Duration age) {
+        return ServiceInstance.of(InstanceKey.of("muster", "backup", id))
+                .metadata(Map.of("host", "vault", "folder", "/" + id, "interval", interval))
+                .metadata("last-good", Instant.now().minus(age).toString());
+    }
+
+    private void listBackups(ServiceInstance... instances) {
+        shell.muster.lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, List.of(instances), true, 0, 0);
+    }
+
+    @Test
     void upgradeThatCanBeFinishedIsMentioned() {
         shell.muster.cluster.status.add(FakeCluster.supporting("a", 7440, 1, 2));
         shell.muster.cluster.status.add(FakeCluster.supporting("b", 7450, 1, 2));

@@ -72,6 +72,10 @@ public final class NodeMetrics {
                     series.call(counts.failing(), "failing");
                 },
                 "state");
+        factory.gauge(
+                "muster_backup_due_timestamp_seconds",
+                "When the next regular backup is or was due, in the folder where that is earliest. 0 without such backups.",
+                series -> series.call((double) backups.get().due()));
         registry.register(status);
         Info.builder()
                 .name("muster_build_info")

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -74,11 +75,31 @@ final class MetricsTest {
         registerBackup("good", Status.STATUS_UP, Map.of("interval", "PT24H"));
         registerBackup("failing", Status.STATUS_DOWN, Map.of("interval", "PT24H"));
         registerBackup("starting", Status.STATUS_STARTING, Map.of("interval", "PT24H"));
+        registerBackup("good-last", Status.STATUS_UP, Map.of("interval", "PT24H"));
         registerBackup("followed", Status.STATUS_DOWN, Map.of("revision", "7"));
 
         assertThat(series())
                 .containsEntry("muster_backups{state=\"good\"}", 1.0)
                 .containsEntry("muster_backups{state=\"failing\"}", 1.0);
+    }
+
+    @Test
+    void nextBackupIsDueOneIntervalAfterTheLastGoodOneOfEachFolder() {
+        String due = "muster_backup_due_timestamp_seconds";
+        registerBackup("foreign", Status.STATUS_UP, Map.of("interval", "daily", "last-good", "yesterday"));
+        registerBackup("huge", Status.STATUS_UP, Map.of("interval", "PT2000000000000000H", "last-good", time(0)));
+        assertThat(series()).containsEntry(due, 0.0);
+
+        registerBackup("a-last", Status.STATUS_UP, Map.of("interval", "PT1H", "last-good", time(1000)));
+        registerBackup("a", Status.STATUS_DOWN, Map.of("interval", "PT1H", "last-good", time(2000)));
+        assertThat(series()).containsEntry(due, 5600.0);
+
+        registerBackup("ended-last", Status.STATUS_UP, Map.of("interval", "PT1M", "last-good", time(3000)));
+        assertThat(series()).containsEntry(due, 3060.0);
+    }
+
+    private static String time(long seconds) {
+        return Instant.ofEpochSecond(seconds).toString();
     }
 
     private void registerBackup(String id, Status status, Map<String, String> metadata) {
