@@ -4,6 +4,7 @@ package dev.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.Shell.Run;
+import dev.muster.client.UnreachablePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,16 @@ final class DoctorCommandTest {
         assertThat(run.exitCode()).isEqualTo(5);
         assertThat(shell.muster.settings).isNotNull();
         assertThat(shell.muster.settings.discovery()).isFalse();
+    }
+
+    @Test
+    void portsOfThisHostAreCheckedByTheOtherNodes() {
+        List<UnreachablePort> ports = List.of(new UnreachablePort("a", "127.0.0.1:2", true));
+        shell.muster.cluster.status.add(FakeCluster.telling("a", 1, "", List.of(), List.of()));
+        shell.muster.cluster.status.add(FakeCluster.telling("b", 4, "", ports, List.of()));
+
+        assertThat(shell.run("doctor").data())
+                .contains("problem: b cannot reach a at 127.0.0.1:2 (Raft); open this port in the firewalls");
     }
 
     @Test

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** Finds out which ports of a node this host can reach, and why a node does not answer. */
+/**
+ * Finds out which ports of a node this host can reach, and why a node does not answer. The nodes check the other direction
+ * themselves, and report it in their status: see {@link Cluster#findings}.
+ */
 final class PortsCheck implements Check {
     private static final String FIREWALL = " in the firewalls of both hosts and of the network between them";
 
