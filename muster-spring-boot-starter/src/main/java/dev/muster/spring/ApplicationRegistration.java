@@ -127,7 +127,9 @@ public final class ApplicationRegistration
     synchronized void setHealth(InstanceStatus status) {
         InstanceStatus before = status();
         health = status;
-        if (status() != before && registration != null && registration.instance().status() == before) {
+        if (status() != before
+                && registration != null
+                && registration.instance().status() == before) {
             sendStatus();
         }
     }

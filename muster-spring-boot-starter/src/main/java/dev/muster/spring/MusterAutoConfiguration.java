@@ -109,7 +109,9 @@ public class MusterAutoConfiguration {
         HealthIndicator musterHealthIndicator(MusterClient client, ApplicationRegistration application) {
             return () -> {
                 RegistrationHealth health = RegistrationHealth.of(client, application);
-                return Health.status(health.status()).withDetails(health.details()).build();
+                return Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
             };
         }
     }

@@ -87,7 +87,8 @@ final class ConfigServerTest {
     }
 
     private static Registration register(int port) {
-        return muster.client().register(ServiceInstance.of("settings", "s" + port).endpoint("http", "127.0.0.1", port));
+        return muster.client()
+                .register(ServiceInstance.of("settings", "s" + port).endpoint("http", "127.0.0.1", port));
     }
 
     /** Returns the port of the server that the configuration is from. */

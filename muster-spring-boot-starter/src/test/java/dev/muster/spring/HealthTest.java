@@ -98,7 +98,8 @@ final class HealthTest {
         await().until(() -> application.getBean(MusterClient.class).problem().isPresent());
 
         await().atMost(Duration.ofSeconds(8))
-                .untilAsserted(() -> assertThat(health(application)).contains("\"muster\":", "\"problem\":\"UNAVAILABLE"));
+                .untilAsserted(
+                        () -> assertThat(health(application)).contains("\"muster\":", "\"problem\":\"UNAVAILABLE"));
 
         muster.restart();
         await().atMost(Duration.ofSeconds(20))

@@ -184,9 +184,8 @@ final class SpringCloudTest {
                 .until(() -> discovery.getServices().contains("orders"));
         // Only the first call waits for the registry.
         await().atMost(Duration.ofSeconds(5))
-                .until(() -> Stream.generate(discovery::getServices)
-                        .limit(20)
-                        .allMatch(names -> names.contains("orders")));
+                .until(() ->
+                        Stream.generate(discovery::getServices).limit(20).allMatch(names -> names.contains("orders")));
     }
 
     @Test

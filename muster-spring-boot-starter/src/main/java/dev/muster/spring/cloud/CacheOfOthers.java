@@ -24,7 +24,8 @@ final class CacheOfOthers implements LoadBalancerCacheManager {
 
     @Override
     public @Nullable Cache getCache(String name) {
-        boolean isListed = lists.current(service).filter(list -> !list.isEmpty()).isPresent();
+        boolean isListed =
+                lists.current(service).filter(list -> !list.isEmpty()).isPresent();
         return isListed ? new NoOpCache(name) : caches.getCache(name);
     }
 

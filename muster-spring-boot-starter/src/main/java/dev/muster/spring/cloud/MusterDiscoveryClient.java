@@ -45,7 +45,8 @@ public final class MusterDiscoveryClient implements DiscoveryClient {
 
     private Optional<List<ServiceInstance>> inOtherRegistries(String service) {
         List<DiscoveryClient> others = allClients.stream()
-                .filter(client -> !(client instanceof MusterDiscoveryClient || client instanceof CompositeDiscoveryClient))
+                .filter(client ->
+                        !(client instanceof MusterDiscoveryClient || client instanceof CompositeDiscoveryClient))
                 .collect(Collectors.toCollection(ArrayList::new));
         return Optional.of(new CompositeDiscoveryClient(others).getInstances(service))
                 .filter(instances -> !instances.isEmpty());
