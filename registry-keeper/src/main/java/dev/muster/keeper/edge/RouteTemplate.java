@@ -13,6 +13,10 @@ import java.util.regex.Pattern;
  * <code>${port}</code> is repeated for each instance and may also contain <code>${weight}</code>. The rest of a line
  * after <code>${none}</code> appears only if there are no instances. <code>${service}</code> is the name of the
  * service. No other data from the registry can get into the text. Immutable.
+ *
+ * <p><code>${host}</code> has brackets around an IPv6 address, and <code>${host.plain}</code> has none.
+ * <code>${host.ip}</code> is the same for programs that resolve no names: a template with it leaves out instances that
+ * have a host name.
  */
 public final class RouteTemplate {
     /** An nginx upstream with the name of the service. Without instances, nginx responds with status 502. */
@@ -26,6 +30,10 @@ public final class RouteTemplate {
 
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._-]{1,253}");
     private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F:.]{2,45}");
+
+    private static final String PLAIN_HOST = "${host.plain}";
+    private static final String IP_HOST = "${host.ip}";
+    private static final List<String> REPEATING = List.of("${host}", PLAIN_HOST, IP_HOST, "${port}");
 
     private final String text;
 
@@ -52,10 +60,13 @@ public final class RouteTemplate {
     }
 
     /** Renders the configuration for these upstreams. */
-    String text(String service, List<Upstream> upstreams) {
+    String text(String service, List<Upstream> all) {
+        List<Upstream> upstreams = text.contains(IP_HOST)
+                ? all.stream().filter(Upstream::hasIpAddress).toList()
+                : all;
         List<String> lines = new ArrayList<>();
         for (String line : text.replace("${service}", service).split("\n", -1)) {
-            if (line.contains("${host}") || line.contains("${port}")) {
+            if (REPEATING.stream().anyMatch(line::contains)) {
                 upstreams.forEach(upstream -> lines.add(render(line, upstream)));
             } else if (!line.contains("${none}")) {
                 lines.add(line);
@@ -83,6 +94,8 @@ public final class RouteTemplate {
 
     private static String render(String line, Upstream upstream) {
         return line.replace("${host}", upstream.host())
+                .replace(PLAIN_HOST, upstream.plainHost())
+                .replace(IP_HOST, upstream.plainHost())
                 .replace("${port}", Integer.toString(upstream.port()))
                 .replace("${weight}", Integer.toString(upstream.weight()));
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.edge;
 
+import java.util.regex.Pattern;
+
 /**
  * The address of an instance as a proxy uses it. Immutable.
  *
@@ -10,6 +12,17 @@ package dev.muster.keeper.edge;
  * @param weight the relative share of the load
  */
 record Upstream(String id, String host, int port, int weight) {
+    private static final Pattern IP_ADDRESS = Pattern.compile("\\[.*]|\\d{1,3}(\\.\\d{1,3}){3}");
+
+    /** The host without brackets. */
+    String plainHost() {
+        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    }
+
+    boolean hasIpAddress() {
+        return IP_ADDRESS.matcher(host).matches();
+    }
+
     /** A readable form for incident texts. */
     @Override
     public String toString() {

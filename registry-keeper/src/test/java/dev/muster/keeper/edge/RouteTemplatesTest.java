@@ -12,17 +12,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** The templates of the distribution, with two instances and with none. */
+/** The templates of the distribution, with each kind of host and without instances. */
 final class RouteTemplatesTest {
     private static final Path TEMPLATES = Path.of("..", "deploy", "src", "main", "dist", "conf", "keeper", "routes");
-    private static final List<ServiceInstance> TWO =
-            List.of(instance("o1", "10.0.0.5", 50), instance("o2", "orders-2.example", 100));
+    private static final ServiceInstance IPV4 = instance("o1", "10.0.0.5", 50);
+    private static final ServiceInstance NAME = instance("o2", "orders-2.example", 100);
+    private static final ServiceInstance IPV6 = instance("o3", "fd00::6", 100);
 
     @TempDir
     Path folder;
@@ -36,20 +38,32 @@ final class RouteTemplatesTest {
                 .render("orders", "http", instances);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"traefik", "envoy"})
-    void filesThatAProgramWatchesAreYaml(String name) throws IOException {
-        Load yaml = new Load(LoadSettings.builder().build());
-        assertThat(yaml.loadFromString(render(name, TWO)).toString())
-                .contains("10.0.0.5", "orders-2.example", "8080", "orders");
-        assertThat(yaml.loadFromString(render(name, List.of())).toString()).contains("[]", "orders");
+    private static String yaml(String name, List<ServiceInstance> instances) throws IOException {
+        return String.valueOf(new Load(LoadSettings.builder().build()).loadFromString(render(name, instances)));
+    }
+
+    @Test
+    void traefikGetsUrls() throws IOException {
+        assertThat(yaml("traefik", List.of(IPV4, IPV6, NAME)))
+                .contains("orders=", "http://10.0.0.5:8080", "http://[fd00::6]:8080", "http://orders-2.example:8080");
+        assertThat(yaml("traefik", List.of())).contains("servers=[]");
+    }
+
+    @Test
+    void envoyGetsOnlyIpAddresses() throws IOException {
+        assertThat(yaml("envoy", List.of(IPV4, IPV6, NAME)))
+                .contains(
+                        "cluster_name=orders", "address=10.0.0.5, port_value=8080", "address=fd00::6, port_value=8080")
+                .doesNotContain("orders-2.example");
+        assertThat(yaml("envoy", List.of(NAME))).contains("lb_endpoints=[]");
+        assertThat(yaml("envoy", List.of())).contains("lb_endpoints=[]");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"haproxy", "caddy"})
     void theProxyAcceptsItsFile(String name) throws IOException {
         String program = program(name);
-        for (List<ServiceInstance> instances : List.of(TWO.subList(0, 1), List.<ServiceInstance>of())) {
+        for (List<ServiceInstance> instances : List.of(List.of(IPV4, IPV6), List.<ServiceInstance>of())) {
             Path file = Files.writeString(
                     folder.resolve(name),
                     name.equals("haproxy")
