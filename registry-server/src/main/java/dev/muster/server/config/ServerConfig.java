@@ -83,7 +83,7 @@ public record ServerConfig(
 
     /** The address on which the DNS port listens. */
     public HostPort listenDns() {
-        return listen.plus(Ports.DNS_OFFSET);
+        return bridges.dnsListen().orElseGet(() -> listen.plus(Ports.DNS_OFFSET));
     }
 
     /**
@@ -134,8 +134,12 @@ public record ServerConfig(
         }
     }
 
-    /** Whether the node serves clients of Eureka, programs that read from Consul, DNS, and clients of xDS. */
-    public record Bridges(boolean eureka, boolean consul, boolean dns, boolean xds) {}
+    /**
+     * Whether the node serves clients of Eureka, programs that read from Consul, DNS, and clients of xDS.
+     *
+     * @param dnsListen the address of the DNS port; empty if it follows from that of the client port
+     */
+    public record Bridges(boolean eureka, boolean consul, boolean dns, Optional<HostPort> dnsListen, boolean xds) {}
 
     /**
      * The conditions for writing a snapshot. One of them is sufficient. All count from the last snapshot.

@@ -89,6 +89,7 @@ public final class ServerConfigLoader {
                         onHttpPort(SettingKeys.EUREKA),
                         onHttpPort(SettingKeys.CONSUL),
                         settings.get(SettingKeys.DNS),
+                        optional(SettingKeys.DNS_LISTEN),
                         settings.get(SettingKeys.XDS)),
                 settings.get(SettingKeys.LIMIT_REQUESTS),
                 preset,

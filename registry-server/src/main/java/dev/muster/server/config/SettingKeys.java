@@ -76,6 +76,11 @@ final class SettingKeys {
             SettingParsers::onOrOff);
     static final SettingKey<Boolean> DNS =
             SettingKey.withDefault("dns", "the DNS port, on or off", "off", SettingParsers::onOrOff);
+    static final SettingKey<HostPort> DNS_LISTEN = SettingKey.of(
+            "dns.listen",
+            "host:port of the DNS port, if it is not the client port + 3",
+            "127.0.0.1:7443",
+            SettingParsers::address);
     static final SettingKey<Boolean> XDS = SettingKey.withDefault(
             "xds", "gRPC clients that find services by xDS, on or off", "off", SettingParsers::onOrOff);
     static final SettingKey<Integer> LIMIT_REQUESTS = SettingKey.withDefault(
@@ -175,6 +180,7 @@ final class SettingKeys {
             EUREKA,
             CONSUL,
             DNS,
+            DNS_LISTEN,
             XDS,
             LIMIT_REQUESTS,
             PRESET,

@@ -71,7 +71,7 @@ final class ServerConfigLoaderTest {
                         false,
                         ServerConfig.Tls.OFF,
                         new Http(true, List.of(), Optional.empty()),
-                        new Bridges(false, false, false, false),
+                        new Bridges(false, false, false, Optional.empty(), false),
                         100_000,
                         Preset.LAN,
                         Duration.ofMillis(500),
@@ -117,6 +117,7 @@ final class ServerConfigLoaderTest {
         values.put("eureka", "on");
         values.put("consul", "on");
         values.put("dns", "on");
+        values.put("dns.listen", "127.0.0.1:53");
         values.put("xds", "on");
         values.put("limit.requests", "50");
         values.put("preset", "wan");
@@ -135,6 +136,11 @@ final class ServerConfigLoaderTest {
         values.put("expiry.window", "2m");
         values.put("expiry.hold", "1h");
         return values;
+    }
+
+    @Test
+    void dnsListensOnItsOwnAddressIfItHasOne() {
+        assertThat(otherThanDefaultConfig().listenDns()).isEqualTo(new HostPort("127.0.0.1", 53));
     }
 
     private static ServerConfig otherThanDefaultConfig() {
@@ -156,7 +162,7 @@ final class ServerConfigLoaderTest {
                                 certificates.resolve("n2.pem"),
                                 certificates.resolve("n2-key.pem")))),
                 new Http(false, List.of("muster.example.org", "registry"), Optional.of(new HostPort("0.0.0.0", 7490))),
-                new Bridges(true, true, true, true),
+                new Bridges(true, true, true, Optional.of(new HostPort("127.0.0.1", 53)), true),
                 50,
                 Preset.WAN,
                 Duration.ofSeconds(2),
@@ -239,6 +245,7 @@ final class ServerConfigLoaderTest {
                 eureka: on
                 consul: on
                 dns: on
+                dns.listen: 127.0.0.1:53
                 xds: on
                 limit:
                   requests: 50
@@ -282,7 +289,13 @@ final class ServerConfigLoaderTest {
                 .containsExactlyElementsOf(SettingKeys.ALL.stream()
                         .map(SettingKey::name)
                         .filter(key -> !Set.of(
-                                        "standby", "tls.ca", "tls.cert", "tls.key", "http.hosts", "http.monitoring")
+                                        "standby",
+                                        "tls.ca",
+                                        "tls.cert",
+                                        "tls.key",
+                                        "http.hosts",
+                                        "http.monitoring",
+                                        "dns.listen")
                                 .contains(key))
                         .toList());
         assertThat(effective.describe().lines())
