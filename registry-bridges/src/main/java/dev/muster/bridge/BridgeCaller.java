@@ -27,6 +27,13 @@ public interface BridgeCaller {
     View currentView();
 
     /**
+     * Checks that the client may send this request of the API. Executes nothing, and does not count as a request.
+     *
+     * @throws RuntimeException with the error of the call if the credentials are not valid or lack the permission
+     */
+    void authorize(Message request);
+
+    /**
      * Returns the newest state of this node, for checks before a call. The client must not see any of it.
      *
      * @throws RuntimeException with an error of the registry if this node has not caught up since its start

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 public final class Renderer implements Executor {
     private static final int MAX_WAITING = 10_000;
 
+    private final Faults faults = new Faults();
     private final int maxWaiting;
     private final ThreadPoolExecutor thread;
 
@@ -35,11 +36,11 @@ public final class Renderer implements Executor {
         });
     }
 
-    /** Runs the task after those before it. */
+    /** Runs the task after those before it. What it throws is only logged. */
     @Override
     public void execute(Runnable task) {
         try {
-            thread.execute(task);
+            thread.execute(() -> faults.contain(task));
         } catch (RejectedExecutionException busy) {
             throw Rejection.limit("waiting requests to bridges", maxWaiting);
         }

@@ -2,6 +2,7 @@
 package dev.muster.bridge;
 
 import com.google.protobuf.Message;
+import dev.muster.core.AccessGate;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
@@ -59,15 +60,26 @@ public final class States {
 
     /** Returns a client that reads the current state without credentials. */
     public static BridgeCaller reader(Supplier<RegistryState> state) {
+        return reader(state, () -> {});
+    }
+
+    /** Returns the same client. {@code onRequest} runs for everything that counts as one of its requests. */
+    public static BridgeCaller reader(Supplier<RegistryState> state, Runnable onRequest) {
         return new BridgeCaller() {
             @Override
             public View view() {
-                return new View(Objects.requireNonNull(state.get(), "no state yet"), "");
+                onRequest.run();
+                return currentView();
             }
 
             @Override
             public View currentView() {
-                return view();
+                return new View(Objects.requireNonNull(state.get(), "no state yet"), "");
+            }
+
+            @Override
+            public void authorize(Message request) {
+                AccessGate.check(state.get().access(), "", request);
             }
 
             @Override

@@ -2,6 +2,7 @@
 package dev.muster.server;
 
 import dev.muster.bridge.Changes;
+import dev.muster.bridge.Faults;
 import dev.muster.bridge.HttpBridge;
 import dev.muster.bridge.consul.ConsulBridge;
 import dev.muster.bridge.dns.DnsPort;
@@ -69,7 +70,7 @@ final class Bridges implements AutoCloseable {
             return Optional.of(port);
         } catch (IOException e) {
             String warning = "the DNS port " + address + " cannot be opened: " + e.getMessage()
-                    + "; end the program that uses it, or set dns to off";
+                    + "; end the program that uses it, or change the settings dns and dns.listen";
             warnings.add(warning);
             LOG.warn(warning);
             return Optional.empty();
@@ -94,11 +95,13 @@ final class Bridges implements AutoCloseable {
         xds.ifPresent(service -> follow(replica, service::onChange));
     }
 
-    private static void follow(Replica replica, Runnable onChange) {
+    /** The task runs on the thread that applies the log, where each failure would end the node. */
+    static void follow(Replica replica, Runnable onChange) {
+        Faults faults = new Faults();
         replica.addListener(new ReplicaListener() {
             @Override
             public void onApplied(RegistryState state) {
-                onChange.run();
+                faults.contain(onChange);
             }
         });
     }

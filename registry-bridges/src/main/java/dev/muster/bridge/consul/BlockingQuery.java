@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.consul;
 
+import com.google.protobuf.ByteString;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeResponse;
 import dev.muster.bridge.Changes;
@@ -8,6 +9,7 @@ import dev.muster.bridge.Renderer;
 import dev.muster.bridge.View;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Answers a request for a list: at once, or when the list has another index than the client knows, or after the time that the
@@ -42,11 +44,12 @@ final class BlockingQuery {
     }
 
     CompletableFuture<BridgeResponse> start() {
-        renderer.execute(this::check);
+        // Only the first check counts as a request of the client.
+        renderer.execute(() -> check(caller::view));
         return response;
     }
 
-    private void check() {
+    private void check(Supplier<View> views) {
         if (response.isDone()) {
             return;
         }
@@ -54,11 +57,11 @@ final class BlockingQuery {
             // Before the state is read, so that no change is missed.
             CompletableFuture<Void> change =
                     query.index() == 0 ? CompletableFuture.completedFuture(null) : changes.next();
-            View view = caller.view();
+            View view = views.get();
             long index = list.index(view, query, name);
             long left = query.maxWait().toNanos() - (System.nanoTime() - started);
             if (index != query.index() || left <= 0) {
-                String json = texts.get(
+                ByteString json = texts.get(
                         new TextCache.Key(list, query.withoutPosition(), name, view.roles()),
                         new TextCache.Version(index, view.state().access().fingerprint()),
                         () -> list.list(view, query, name));
@@ -66,7 +69,7 @@ final class BlockingQuery {
             } else {
                 var unused = change.copy()
                         .completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
-                        .thenRunAsync(this::check, renderer)
+                        .thenRunAsync(() -> check(caller::currentView), renderer)
                         .whenComplete((checked, failure) -> {
                             // The renderer refuses work when too many clients wait.
                             if (failure != null) {
@@ -74,7 +77,7 @@ final class BlockingQuery {
                             }
                         });
             }
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
             response.completeExceptionally(failure);
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.consul;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
@@ -18,8 +19,10 @@ import dev.muster.v1.Reason;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Lists services for programs that read them from Consul. Refuses all other calls of that API, so that no program takes this for
@@ -74,14 +77,14 @@ public final class ConsulBridge implements HttpBridge {
 
     @Override
     public CompletableFuture<BridgeResponse> answer(BridgeRequest request) {
-        BridgeCaller caller = request.caller(request.header("x-consul-token").filter(token -> !token.isEmpty()));
+        BridgeCaller caller = request.caller(token(request));
         String path = request.path().substring(BASE.length()).replaceFirst("/$", "");
         int slash = path.lastIndexOf('/');
         String name = URLDecoder.decode(path.substring(slash + 1).replace("+", "%2B"), StandardCharsets.UTF_8);
         if (request.method().equals("GET")) {
             switch (path) {
                 case "agent/self" -> {
-                    return CompletableFuture.completedFuture(response(self().toString(), 1));
+                    return CompletableFuture.completedFuture(response(self()));
                 }
                 case "status/leader" -> {
                     return leader(caller);
@@ -115,6 +118,23 @@ public final class ConsulBridge implements HttpBridge {
                         + " here");
     }
 
+    /**
+     * The index of an error is the lowest one, so that a client that goes on with it reads the list again. The client for Python does not
+     * know the status of a limit, and with an index it would take the error for a list.
+     */
+    @Override
+    public Map<String, String> errorHeaders(Reason reason) {
+        return reason == Reason.REASON_LIMIT ? Map.of() : headers(ConsulLists.LOWEST_INDEX);
+    }
+
+    /** Clients without a token may send an empty one. */
+    private static Optional<String> token(BridgeRequest request) {
+        return Stream.of(request.parameter("token"), request.header("x-consul-token"))
+                .flatMap(Optional::stream)
+                .filter(token -> !token.isEmpty())
+                .findFirst();
+    }
+
     private CompletableFuture<BridgeResponse> list(
             ConsulLists list, BridgeRequest request, BridgeCaller caller, String name) {
         ConsulQuery query = ConsulQuery.of(request);
@@ -139,17 +159,21 @@ public final class ConsulBridge implements HttpBridge {
                         .map(Member::getRaftAddress)
                         .findFirst()
                         .orElse(""))
-                .thenApply(address -> response(new JsonPrimitive(address).toString(), 1));
+                .thenApply(address -> response(new JsonPrimitive(address)));
     }
 
-    static BridgeResponse response(String json, long index) {
-        return new BridgeResponse(
-                200,
-                BridgeResponse.JSON,
-                ByteString.copyFromUtf8(json),
-                Map.of(
-                        "x-consul-index", Long.toString(index),
-                        "x-consul-knownleader", "true",
-                        "x-consul-lastcontact", "0"));
+    private static BridgeResponse response(JsonElement json) {
+        return response(ByteString.copyFromUtf8(json.toString()), ConsulLists.LOWEST_INDEX);
+    }
+
+    static BridgeResponse response(ByteString json, long index) {
+        return new BridgeResponse(200, BridgeResponse.JSON, json, headers(index));
+    }
+
+    private static Map<String, String> headers(long index) {
+        return Map.of(
+                "x-consul-index", Long.toString(index),
+                "x-consul-knownleader", "true",
+                "x-consul-lastcontact", "0");
     }
 }

@@ -59,6 +59,9 @@ enum ConsulLists {
         }
     };
 
+    /** Clients take 0 for no index. */
+    static final long LOWEST_INDEX = 1;
+
     /** A list of this size has about 50 MB. */
     private static final int MAX_INSTANCES = 50_000;
     /**
@@ -70,7 +73,7 @@ enum ConsulLists {
     /** Returns the list as JSON. {@code name} is the last part of the path. */
     abstract String list(View view, ConsulQuery query, String name);
 
-    /** Returns the index of the list. It is never 0, which clients take for none. */
+    /** Returns the index of the list. */
     long index(View view, ConsulQuery query, String name) {
         long newest = switch (this) {
             case SERVICES, CHECKS -> view.revision(query.namespace());
@@ -79,7 +82,7 @@ enum ConsulLists {
                 yield service == null ? 0 : service.revision();
             }
         };
-        return Math.max(1, (view.state().epochOrdinal() - 1) * EPOCH_STEP + newest);
+        return Math.max(LOWEST_INDEX, (view.state().epochOrdinal() - 1) * EPOCH_STEP + newest);
     }
 
     private static List<ServiceEntry> services(View view, ConsulQuery query, String name) {

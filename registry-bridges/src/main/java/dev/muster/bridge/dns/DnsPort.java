@@ -116,7 +116,8 @@ public final class DnsPort implements AutoCloseable {
         protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
             Optional<byte[]> response =
                     responder.overUdp(ByteBufUtil.getBytes(packet.content()), host(packet.sender()));
-            if (response.isPresent()) {
+            // Responses would pile up while the network takes none. The client asks again.
+            if (response.isPresent() && context.channel().isWritable()) {
                 var unused = context.writeAndFlush(
                         new DatagramPacket(Unpooled.wrappedBuffer(response.get()), packet.sender()));
             }

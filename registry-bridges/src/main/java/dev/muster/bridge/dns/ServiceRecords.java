@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The records of a service: those of its instances that take requests, ordered by id. Immutable.
@@ -32,6 +33,9 @@ record ServiceRecords(
     private static final int MAX_INSTANCES = 4_096;
 
     private static final int IPV4_BYTES = 4;
+
+    /** The objects of a record, without the bytes of its name and its data. */
+    private static final int RECORD_BYTES = 120;
 
     /** HAProxy divides weights by 256 and rounds up, so that all small ones become equal. */
     private static final int MAX_WEIGHT_FACTOR = 256;
@@ -72,6 +76,16 @@ record ServiceRecords(
                 addresses.entrySet().stream()
                         .map(named -> address(Names.encode(named.getKey()), named.getValue()))
                         .toList());
+    }
+
+    /** The memory that the records need. */
+    long bytes() {
+        return Stream.of(ipv4, ipv6, servers, targets)
+                .flatMap(List::stream)
+                .mapToLong(record -> (long) RECORD_BYTES
+                        + record.name().size()
+                        + record.data().size())
+                .sum();
     }
 
     private static Optional<Endpoint> endpoint(Instance instance, String name) {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.dns;
 
+import dev.muster.bridge.BoundedCache;
 import dev.muster.bridge.View;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The names of the zone {@code muster}. Confined to one thread.
@@ -23,23 +22,13 @@ import java.util.Map;
  * names that cannot have others below them are missing.
  */
 final class Zone {
-    /** The number of services whose records are stored. The one that was not used for the longest time is replaced. */
-    private static final int MAX_CACHED = 4_096;
-
     private static final String SERVICES = "service";
     private static final String NAMESPACES = "ns";
     private static final String TCP = "_tcp";
     /** No record has it. */
     private static final int NO_TYPE = 0;
 
-    private final Map<Key, Cached> cache = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, Cached> eldest) {
-            return size() > MAX_CACHED;
-        }
-    };
+    private final BoundedCache<Key, Cached> cache = new BoundedCache<>();
 
     private record Key(ServiceName service, String endpoint) {}
 
@@ -132,7 +121,8 @@ final class Zone {
         Cached known = cache.get(key);
         if (known == null || known.epoch() != epoch || known.revision() != service.revision()) {
             known = new Cached(epoch, service.revision(), ServiceRecords.of(service, endpoint));
-            cache.put(key, known);
+            long keyBytes = BoundedCache.bytesOf(List.of(service.namespace(), service.service(), endpoint));
+            cache.put(key, known, keyBytes + known.records().bytes());
         }
         return known.records();
     }

@@ -74,12 +74,14 @@ public final class EurekaBridge implements HttpBridge {
     }
 
     private static BridgeResponse application(BridgeRequest request, BridgeCaller caller, ServiceName name) {
-        ServiceEntry service = caller.view().service(name);
+        View view = caller.view();
+        ServiceEntry service = view.service(name);
         if (service == null || service.size() == 0) {
             throw Rejection.of(Reason.REASON_NOT_FOUND, "service " + name + " has no instances");
         }
         EurekaForm form = EurekaForm.acceptedBy(request);
-        return BridgeResponse.of(form.contentType(), form.application(service));
+        return BridgeResponse.of(
+                form.contentType(), form.application(service, view.state().access()));
     }
 
     private static BridgeResponse instance(BridgeRequest request, BridgeCaller caller, InstanceName name) {
@@ -90,7 +92,9 @@ public final class EurekaBridge implements HttpBridge {
             throw Rejection.notFound(name);
         }
         EurekaForm form = EurekaForm.acceptedBy(request);
-        return BridgeResponse.of(form.contentType(), form.instance(instance.toInstance()));
+        return BridgeResponse.of(
+                form.contentType(),
+                form.instance(instance.toInstance(), view.state().access()));
     }
 
     /** Answers with 204: clients take 200 for a failure. */

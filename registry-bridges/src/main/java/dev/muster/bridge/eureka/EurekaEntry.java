@@ -4,42 +4,46 @@ package dev.muster.bridge.eureka;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.bridge.Instances;
+import dev.muster.core.name.ServiceName;
 import dev.muster.v1.Instance;
+import dev.muster.v1.Status;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What Eureka knows of an instance and this registry has no place for. It is one entry in the metadata of the instance, so that
- * all nodes know it and it ends with the instance. The entry also shows that the instance was registered by this bridge.
- * Immutable.
+ * all nodes know it and it ends with the instance. The entry also shows that the instance was registered by this bridge. Any program
+ * can write metadata, so an entry is read with the same rules as a request. Immutable.
  *
  * @param reported the status that the client reported
  * @param override the status that an operator set instead; UNKNOWN for none
- * @param fields further fields in their original form
+ * @param fields further fields, as the client has sent them
  */
-record EurekaEntry(EurekaStatus reported, EurekaStatus override, JsonObject fields) {
+record EurekaEntry(EurekaStatus reported, EurekaStatus override, Map<String, String> fields) {
     static final String METADATA_NAME = Instances.OWN_METADATA + "eureka";
+    static final String VIP = "vipAddress";
+    static final String SECURE_VIP = "secureVipAddress";
 
     private static final String REPORTED = "reported";
     private static final String OVERRIDE = "override";
     private static final String LAST_DIRTY = "lastDirtyTimestamp";
 
-    /** Fields that clients or consoles use, and that do not follow from the instance. */
+    /** Texts that clients or consoles use, and that do not follow from the instance. */
     private static final List<String> KEPT = List.of(
-            "ipAddr",
-            "vipAddress",
-            "secureVipAddress",
-            "homePageUrl",
-            "statusPageUrl",
-            "healthCheckUrl",
-            "secureHealthCheckUrl",
-            LAST_DIRTY);
+            "ipAddr", VIP, SECURE_VIP, "homePageUrl", "statusPageUrl", "healthCheckUrl", "secureHealthCheckUrl");
+
+    /** Copies the map. */
+    EurekaEntry {
+        fields = Collections.unmodifiableMap(new TreeMap<>(fields));
+    }
 
     /** Creates the entry for an instance as a client sends it. */
     static EurekaEntry of(PostedFields posted, EurekaStatus override) {
-        JsonObject fields = new JsonObject();
-        KEPT.forEach(name -> posted.text(name).ifPresent(value -> fields.addProperty(name, value)));
-        return new EurekaEntry(EurekaStatus.parse(posted.text("status").or(() -> Optional.of("UP"))), override, fields);
+        return new EurekaEntry(
+                EurekaStatus.parse(posted.text("status").or(() -> Optional.of("UP"))), override, kept(posted));
     }
 
     /** Returns the entry of an instance; empty if this bridge has not registered it. */
@@ -49,13 +53,28 @@ record EurekaEntry(EurekaStatus reported, EurekaStatus override, JsonObject fiel
             return Optional.empty();
         }
         try {
-            JsonObject fields = JsonParser.parseString(text).getAsJsonObject();
-            EurekaStatus reported = EurekaStatus.valueOf(fields.remove(REPORTED).getAsString());
-            EurekaStatus override = EurekaStatus.valueOf(fields.remove(OVERRIDE).getAsString());
-            return Optional.of(new EurekaEntry(reported, override, fields));
+            PostedFields stored = new PostedFields(JsonParser.parseString(text).getAsJsonObject());
+            EurekaEntry entry = new EurekaEntry(
+                    EurekaStatus.parse(stored.text(REPORTED)), EurekaStatus.parse(stored.text(OVERRIDE)), kept(stored));
+            return Optional.of(entry.withCurrent(instance.getStatus()));
         } catch (RuntimeException writtenByAnotherProgram) {
             return Optional.empty();
         }
+    }
+
+    private static Map<String, String> kept(PostedFields all) {
+        Map<String, String> fields = new TreeMap<>();
+        KEPT.forEach(name -> all.text(name).ifPresent(value -> fields.put(name, value)));
+        all.time(LAST_DIRTY).ifPresent(time -> fields.put(LAST_DIRTY, time.toString()));
+        return fields;
+    }
+
+    /** If the instance has another status than the entry, an operator has set it by the API of this registry. UP ends an override. */
+    private EurekaEntry withCurrent(Status current) {
+        if (current == status().toStatus()) {
+            return this;
+        }
+        return withOverride(current == Status.STATUS_UP ? EurekaStatus.UNKNOWN : EurekaStatus.of(current));
     }
 
     EurekaEntry withOverride(EurekaStatus newOverride) {
@@ -66,21 +85,32 @@ record EurekaEntry(EurekaStatus reported, EurekaStatus override, JsonObject fiel
         return new EurekaEntry(newStatus, override, fields);
     }
 
+    /**
+     * Removes VIP addresses that are not the name of the service. Clients look instances up by them, so with another one an instance
+     * gets the calls to a service that its owner may not register.
+     */
+    EurekaEntry withoutOtherVips(String service) {
+        Map<String, String> rest = new TreeMap<>(fields);
+        for (String name : List.of(VIP, SECURE_VIP)) {
+            if (!ServiceName.lowerCase(rest.getOrDefault(name, service)).equals(service)) {
+                rest.remove(name);
+            }
+        }
+        return new EurekaEntry(reported, override, rest);
+    }
+
     EurekaStatus status() {
         return reported.with(override);
     }
 
     /** The time of the last change that the client has sent. */
     long lastDirty() {
-        try {
-            return fields.has(LAST_DIRTY) ? fields.get(LAST_DIRTY).getAsLong() : 0;
-        } catch (NumberFormatException e) {
-            return 0;
-        }
+        return Long.parseLong(fields.getOrDefault(LAST_DIRTY, "0"));
     }
 
     String toMetadata() {
-        JsonObject all = fields.deepCopy();
+        JsonObject all = new JsonObject();
+        fields.forEach(all::addProperty);
         all.addProperty(REPORTED, reported.name());
         all.addProperty(OVERRIDE, override.name());
         return all.toString();

@@ -6,6 +6,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.core.Rejection;
+import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.v1.Instance;
@@ -27,25 +28,25 @@ enum EurekaForm {
         }
 
         @Override
-        String instance(Instance instance) {
-            return "{\"instance\":" + EurekaInstance.write(instance) + "}";
+        String instance(Instance instance, AccessControl access) {
+            return "{\"instance\":" + EurekaInstance.write(instance, access) + "}";
         }
 
         @Override
-        String application(ServiceEntry service) {
+        String application(ServiceEntry service, AccessControl access) {
             StringBuilder text = new StringBuilder("{\"application\":");
-            appendApplication(service, text);
+            appendApplication(service, access, text);
             return text.append('}').toString();
         }
 
         @Override
-        void appendApplication(ServiceEntry service, StringBuilder out) {
+        void appendApplication(ServiceEntry service, AccessControl access, StringBuilder out) {
             out.append("{\"name\":\"")
                     .append(EurekaInstance.application(service.service()))
                     .append("\",\"instance\":[");
             String separator = "";
             for (InstanceRecord instance : service.instances()) {
-                out.append(separator).append(EurekaInstance.write(instance.toInstance()));
+                out.append(separator).append(EurekaInstance.write(instance.toInstance(), access));
                 separator = ",";
             }
             out.append("]}");
@@ -75,24 +76,24 @@ enum EurekaForm {
         }
 
         @Override
-        String instance(Instance instance) {
-            return XmlTree.write("instance", EurekaInstance.write(instance));
+        String instance(Instance instance, AccessControl access) {
+            return XmlTree.write("instance", EurekaInstance.write(instance, access));
         }
 
         @Override
-        String application(ServiceEntry service) {
+        String application(ServiceEntry service, AccessControl access) {
             StringBuilder text = new StringBuilder();
-            appendApplication(service, text);
+            appendApplication(service, access, text);
             return text.toString();
         }
 
         @Override
-        void appendApplication(ServiceEntry service, StringBuilder out) {
+        void appendApplication(ServiceEntry service, AccessControl access, StringBuilder out) {
             out.append("<application><name>")
                     .append(EurekaInstance.application(service.service()))
                     .append("</name>");
             for (InstanceRecord instance : service.instances()) {
-                out.append(XmlTree.write("instance", EurekaInstance.write(instance.toInstance())));
+                out.append(XmlTree.write("instance", EurekaInstance.write(instance.toInstance(), access)));
             }
             out.append("</application>");
         }
@@ -136,12 +137,12 @@ enum EurekaForm {
     /** Reads the instance that a client registers. */
     abstract JsonObject read(String body);
 
-    abstract String instance(Instance instance);
+    abstract String instance(Instance instance, AccessControl access);
 
-    abstract String application(ServiceEntry service);
+    abstract String application(ServiceEntry service, AccessControl access);
 
     /** Appends an application as a part of a list. */
-    abstract void appendApplication(ServiceEntry service, StringBuilder out);
+    abstract void appendApplication(ServiceEntry service, AccessControl access, StringBuilder out);
 
     abstract String listStart(String hashCode);
 

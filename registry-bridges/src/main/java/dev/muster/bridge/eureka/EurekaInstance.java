@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.eureka;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.muster.bridge.Instances;
 import dev.muster.core.Rejection;
+import dev.muster.core.access.AccessControl;
 import dev.muster.core.name.InstanceName;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
@@ -60,7 +60,7 @@ final class EurekaInstance {
     }
 
     /** Converts an instance to the form in which clients receive it. */
-    static JsonObject write(Instance instance) {
+    static JsonObject write(Instance instance, AccessControl access) {
         Optional<EurekaEntry> entry = EurekaEntry.of(instance);
         String service = instance.getKey().getService();
         Endpoint main = Instances.mainEndpoint(instance);
@@ -78,17 +78,27 @@ final class EurekaInstance {
         written.add("securePort", port(secure.map(Endpoint::getPort).orElse(443), secure.isPresent()));
         written.addProperty("countryId", 1);
         written.add("dataCenterInfo", dataCenter());
-        JsonObject metadata = new JsonObject();
-        Instances.metadata(instance).forEach(metadata::addProperty);
-        written.add("metadata", metadata);
-        written.addProperty("vipAddress", service);
-        written.addProperty("secureVipAddress", service);
+        written.add("metadata", metadata(instance));
+        written.addProperty(EurekaEntry.VIP, service);
+        written.addProperty(EurekaEntry.SECURE_VIP, service);
         // Counts in lists of changes only: add the instance, or replace it.
         written.addProperty("actionType", "MODIFIED");
         String registered = Long.toString(instance.getRegisteredAtMillis());
         written.addProperty("lastUpdatedTimestamp", registered);
         written.addProperty("lastDirtyTimestamp", registered);
-        entry.ifPresent(known -> known.fields().entrySet().forEach(field -> add(written, field)));
+        entry.map(known -> access.isOpen() ? known : known.withoutOtherVips(service))
+                .ifPresent(known -> known.fields().forEach(written::addProperty));
+        return written;
+    }
+
+    /** Leaves out the names that stand for attributes and text: clients would take such an entry for the name of a class, or fail. */
+    private static JsonObject metadata(Instance instance) {
+        JsonObject written = new JsonObject();
+        Instances.metadata(instance).forEach((name, value) -> {
+            if (XmlTree.isElement(name)) {
+                written.addProperty(name, value);
+            }
+        });
         return written;
     }
 
@@ -99,10 +109,6 @@ final class EurekaInstance {
                 .filter(endpoint -> endpoint.getProtocol().equals(HTTPS)
                         && endpoint.getHost().equals(main.getHost()))
                 .findFirst();
-    }
-
-    private static void add(JsonObject written, Map.Entry<String, JsonElement> field) {
-        written.add(field.getKey(), field.getValue());
     }
 
     private static JsonObject port(int port, boolean enabled) {

@@ -2,6 +2,7 @@
 package dev.muster.bridge.eureka;
 
 import com.google.protobuf.ByteString;
+import dev.muster.bridge.BoundedCache;
 import dev.muster.bridge.Renderer;
 import dev.muster.bridge.View;
 import dev.muster.core.Rejection;
@@ -16,7 +17,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.zip.GZIPInputStream;
@@ -29,8 +29,6 @@ import java.util.zip.GZIPOutputStream;
 final class EurekaLists {
     /** A list of this size has about 50 MB as text. */
     private static final int MAX_INSTANCES = 50_000;
-    /** The capacity of the cache. A full cache is cleared. */
-    private static final int MAX_CACHED = 256;
 
     private static final long MIN_REUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Under constant change, a list is reused for so many times the time that its creation took. */
@@ -38,7 +36,7 @@ final class EurekaLists {
 
     private final Renderer renderer = new Renderer();
     private final LongSupplier nanos;
-    private final Map<Key, Cached> cache = new ConcurrentHashMap<>();
+    private final BoundedCache<Key, Cached> cache = new BoundedCache<>();
 
     EurekaLists(LongSupplier nanos) {
         this.nanos = nanos;
@@ -72,22 +70,21 @@ final class EurekaLists {
         if (known != null && known.isFor(view, started)) {
             return known.compressed();
         }
-        ByteString created = compress(key, view.services(key.namespace()));
+        ByteString created = compress(key, view);
         long ended = nanos.getAsLong();
-        if (cache.size() >= MAX_CACHED) {
-            cache.clear();
-        }
         cache.put(
                 key,
                 new Cached(
                         view.state().catalog().fingerprint(),
                         view.state().access().fingerprint(),
                         ended + Math.max(MIN_REUSE_NANOS, REUSE_FACTOR * (ended - started)),
-                        created));
+                        created),
+                BoundedCache.bytesOf(List.of(key.namespace())) + BoundedCache.bytesOf(key.roles()) + created.size());
         return created;
     }
 
-    private static ByteString compress(Key key, List<ServiceEntry> services) {
+    private static ByteString compress(Key key, View view) {
+        List<ServiceEntry> services = view.services(key.namespace());
         int instances = services.stream().mapToInt(ServiceEntry::size).sum();
         if (instances > MAX_INSTANCES) {
             throw Rejection.limit("instances in a list for clients of Eureka", MAX_INSTANCES);
@@ -99,7 +96,7 @@ final class EurekaLists {
             String separator = "";
             for (ServiceEntry service : services) {
                 StringBuilder application = new StringBuilder(separator);
-                form.appendApplication(service, application);
+                form.appendApplication(service, view.state().access(), application);
                 out.append(application);
                 separator = form.separator();
             }

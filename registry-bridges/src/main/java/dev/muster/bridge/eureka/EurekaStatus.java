@@ -27,8 +27,13 @@ enum EurekaStatus {
 
     /** An instance without load is out of service. */
     static EurekaStatus of(Instance instance) {
-        return switch (instance.getStatus()) {
-            case STATUS_UP -> instance.getWeight() == 0 ? OUT_OF_SERVICE : UP;
+        EurekaStatus status = of(instance.getStatus());
+        return status == UP && instance.getWeight() == 0 ? OUT_OF_SERVICE : status;
+    }
+
+    static EurekaStatus of(Status status) {
+        return switch (status) {
+            case STATUS_UP -> UP;
             case STATUS_STARTING -> STARTING;
             case STATUS_DRAINING -> OUT_OF_SERVICE;
             case STATUS_DOWN, STATUS_UNSPECIFIED, UNRECOGNIZED -> DOWN;

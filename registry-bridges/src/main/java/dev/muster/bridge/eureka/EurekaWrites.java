@@ -9,8 +9,8 @@ import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.GrantLeaseRequest;
-import dev.muster.v1.GrantLeaseResponse;
 import dev.muster.v1.Instance;
 import dev.muster.v1.KeepAliveRequest;
 import dev.muster.v1.KeepAliveResponse;
@@ -20,7 +20,7 @@ import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.RevokeLeaseRequest;
-import dev.muster.v1.RevokeLeaseResponse;
+import dev.muster.v1.Status;
 import dev.muster.v1.UpdateRequest;
 import dev.muster.v1.UpdateResponse;
 import java.util.Optional;
@@ -44,34 +44,56 @@ final class EurekaWrites {
     /** An instance that this bridge has registered. */
     private record Registered(InstanceRecord record, Instance instance, EurekaEntry entry) {}
 
-    /** Registers an instance, or replaces it. A status that an operator has set stays. */
+    /** Registers an instance, or replaces it. A status and a weight that an operator has set stay. */
     CompletableFuture<RegisterResponse> register(ServiceName service, JsonObject body) {
         PostedFields posted = new PostedFields(body);
         InstanceName name = new InstanceName(service, EurekaInstance.id(posted));
+        authorize(name);
         GrantLeaseRequest lease =
                 GrantLeaseRequest.newBuilder().setTtlMillis(leaseMillis(posted)).build();
         // Refuses an invalid instance before anything is written.
-        var unused = EurekaInstance.read(name, posted, EurekaStatus.UNKNOWN);
+        Instance first = EurekaInstance.read(name, posted, EurekaStatus.UNKNOWN);
         return caller.call(LeasesGrpc.getGrantMethod(), lease)
                 .thenCompose(granted -> caller.stateAt(granted.getHeader().getRevision())
-                        .thenCompose(state -> register(name, posted, granted, find(state, name))));
+                        .thenCompose(state -> find(state, name)
+                                .map(before -> replace(before, posted, granted.getLease()))
+                                .orElseGet(() -> register(first, granted.getLease()))));
     }
 
-    private CompletableFuture<RegisterResponse> register(
-            InstanceName name, PostedFields posted, GrantLeaseResponse lease, Optional<Registered> before) {
-        EurekaStatus override = before.map(known -> known.entry().override()).orElse(EurekaStatus.UNKNOWN);
-        RegisterRequest request = RegisterRequest.newBuilder()
-                .setInstance(EurekaInstance.read(name, posted, override))
-                .setLease(lease.getLease())
+    private CompletableFuture<RegisterResponse> replace(Registered before, PostedFields posted, long lease) {
+        int weight = before.instance().getWeight();
+        Instance next = EurekaInstance.read(
+                        before.record().key(), posted, before.entry().override())
+                .toBuilder()
+                .setWeight(weight)
                 .build();
-        return caller.call(RegistryGrpc.getRegisterMethod(), request).whenComplete((registered, failure) -> {
-            if (failure == null) {
-                // Nothing is left under the former lease. If this call fails, the lease expires.
-                before.ifPresent(known -> {
-                    var unused = revoke(known.record().lease());
-                });
-            }
+        return (weight == 0 ? registerWithoutWeight(next, lease) : register(next, lease)).thenApply(registered -> {
+            revokeLease(before);
+            return registered;
         });
+    }
+
+    private CompletableFuture<RegisterResponse> register(Instance instance, long lease) {
+        return caller.call(
+                RegistryGrpc.getRegisterMethod(),
+                RegisterRequest.newBuilder()
+                        .setInstance(instance)
+                        .setLease(lease)
+                        .build());
+    }
+
+    /** Only an update can set the weight 0. Until then the instance drains, so that it gets no requests. */
+    private CompletableFuture<RegisterResponse> registerWithoutWeight(Instance instance, long lease) {
+        return register(instance.toBuilder().setStatus(Status.STATUS_DRAINING).build(), lease)
+                .thenCompose(registered -> caller.call(
+                                RegistryGrpc.getUpdateMethod(),
+                                UpdateRequest.newBuilder()
+                                        .setKey(instance.getKey())
+                                        .setIncarnation(registered.getIncarnation())
+                                        .setStatus(instance.getStatus())
+                                        .setWeight(0)
+                                        .build())
+                        .thenApply(updated -> registered));
     }
 
     private static int leaseMillis(PostedFields posted) {
@@ -85,33 +107,40 @@ final class EurekaWrites {
      * or because its last change has not arrived.
      */
     CompletableFuture<KeepAliveResponse> renew(InstanceName name, long lastDirty) {
+        authorize(name);
         Registered known = known(caller.state(), name);
         if (lastDirty > known.entry().lastDirty()) {
             throw Rejection.notFound(name);
         }
-        return renew(known);
-    }
-
-    private CompletableFuture<KeepAliveResponse> renew(Registered known) {
         KeepAliveRequest request =
                 KeepAliveRequest.newBuilder().addLeases(known.record().lease()).build();
         return caller.call(LeasesGrpc.getKeepAliveMethod(), request).thenApply(renewed -> {
             if (renewed.getUnknownCount() > 0) {
-                throw Rejection.notFound(known.record().key());
+                throw Rejection.notFound(name);
             }
             return renewed;
         });
     }
 
-    /** Removes an instance by ending its lease. */
-    CompletableFuture<RevokeLeaseResponse> cancel(InstanceName name) {
-        return revoke(known(caller.state(), name).record().lease());
+    /** Removes an instance. */
+    CompletableFuture<Void> cancel(InstanceName name) {
+        return newest(name)
+                .thenCompose(known -> caller.call(
+                                RegistryGrpc.getDeregisterMethod(),
+                                DeregisterRequest.newBuilder()
+                                        .setKey(name.toProto())
+                                        .setIncarnation(known.record().incarnation())
+                                        .build())
+                        .thenRun(() -> revokeLease(known)));
     }
 
-    private CompletableFuture<RevokeLeaseResponse> revoke(long lease) {
-        return caller.call(
+    /** Ends the lease that an instance had. If the call fails, for example because another principal owns the lease, it expires. */
+    private void revokeLease(Registered former) {
+        var unused = caller.call(
                 LeasesGrpc.getRevokeMethod(),
-                RevokeLeaseRequest.newBuilder().setLease(lease).build());
+                RevokeLeaseRequest.newBuilder()
+                        .setLease(former.record().lease())
+                        .build());
     }
 
     /** Sets a status that counts instead of the reported one. */
@@ -127,24 +156,36 @@ final class EurekaWrites {
         });
     }
 
-    /** Changes the newest version of the entry: the renewal returns the revision that contains it. */
     private CompletableFuture<UpdateResponse> change(InstanceName name, UnaryOperator<EurekaEntry> change) {
-        return renew(known(caller.state(), name))
-                .thenCompose(renewed -> caller.stateAt(renewed.getHeader().getRevision()))
-                .thenCompose(state -> {
-                    Registered known = known(state, name);
-                    EurekaEntry changed = change.apply(known.entry());
-                    return caller.call(
-                            RegistryGrpc.getUpdateMethod(),
-                            UpdateRequest.newBuilder()
-                                    .setKey(name.toProto())
-                                    .setExpectedModifyRevision(known.record().modifyRevision())
-                                    .setStatus(changed.status().toStatus())
-                                    .setMetadata(Metadata.newBuilder()
-                                            .putAllEntries(known.instance().getMetadataMap())
-                                            .putEntries(EurekaEntry.METADATA_NAME, changed.toMetadata()))
-                                    .build());
-                });
+        return newest(name).thenCompose(known -> {
+            EurekaEntry changed = change.apply(known.entry());
+            return caller.call(
+                    RegistryGrpc.getUpdateMethod(),
+                    UpdateRequest.newBuilder()
+                            .setKey(name.toProto())
+                            .setExpectedModifyRevision(known.record().modifyRevision())
+                            .setStatus(changed.status().toStatus())
+                            .setMetadata(Metadata.newBuilder()
+                                    .putAllEntries(known.instance().getMetadataMap())
+                                    .putEntries(EurekaEntry.METADATA_NAME, changed.toMetadata()))
+                            .build());
+        });
+    }
+
+    /**
+     * Returns the newest version of an instance. A keep-alive without leases returns the revision of the leader. It needs neither the
+     * permission to read nor the lease, which an operator does not own.
+     */
+    private CompletableFuture<Registered> newest(InstanceName name) {
+        authorize(name);
+        return caller.call(LeasesGrpc.getKeepAliveMethod(), KeepAliveRequest.getDefaultInstance())
+                .thenCompose(leader -> caller.stateAt(leader.getHeader().getRevision()))
+                .thenApply(state -> known(state, name));
+    }
+
+    /** A client that may not change an instance must not learn whether it exists. */
+    private void authorize(InstanceName name) {
+        caller.authorize(UpdateRequest.newBuilder().setKey(name.toProto()).build());
     }
 
     private static Registered known(RegistryState state, InstanceName name) {

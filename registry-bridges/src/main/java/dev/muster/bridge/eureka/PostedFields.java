@@ -53,6 +53,17 @@ record PostedFields(JsonObject object) {
         }
     }
 
+    /** Returns a time in milliseconds since 1970. */
+    Optional<Long> time(String name) {
+        return text(name).map(text -> {
+            try {
+                return Long.valueOf(text);
+            } catch (NumberFormatException e) {
+                throw Rejection.invalid("instance." + name, text, "milliseconds since 1970");
+            }
+        });
+    }
+
     /** Returns all fields with text. Leaves out type names, which Java clients add. */
     Map<String, String> texts() {
         Map<String, String> texts = new TreeMap<>();

@@ -19,13 +19,21 @@ import javax.xml.stream.XMLStreamReader;
 final class XmlTree {
     private static final String TEXT = "$";
     private static final char ATTRIBUTE = '@';
+    /** Stands for a character that cannot be written. It is also the highest char that XML allows. */
+    private static final char REPLACEMENT = 0xfffd;
+
     private static final int MAX_DEPTH = 8;
     private static final Pattern NOT_IN_NAMES = Pattern.compile("[^A-Za-z0-9._-]");
     private static final Pattern NAME_START = Pattern.compile("[A-Za-z_].*");
 
     private XmlTree() {}
 
-    /** Returns an element with this name. */
+    /** Whether a field with this name is an element, and neither an attribute nor text. */
+    static boolean isElement(String name) {
+        return !name.equals(TEXT) && name.charAt(0) != ATTRIBUTE;
+    }
+
+    /** Returns an element with this name. The names of attributes have to be valid in XML. */
     static String write(String name, JsonObject object) {
         StringBuilder out = new StringBuilder();
         write(name, object, out);
@@ -58,7 +66,7 @@ final class XmlTree {
         for (Map.Entry<String, JsonElement> field : object.entrySet()) {
             if (field.getKey().equals(TEXT)) {
                 escape(field.getValue().getAsString(), out);
-            } else if (field.getKey().charAt(0) != ATTRIBUTE) {
+            } else if (isElement(field.getKey())) {
                 write(field.getKey(), field.getValue(), out);
             }
         }
@@ -78,7 +86,8 @@ final class XmlTree {
                 case '<' -> out.append("&lt;");
                 case '>' -> out.append("&gt;");
                 case '"' -> out.append("&quot;");
-                default -> out.append(c);
+                // XML has no notation for the others.
+                default -> out.append(c >= ' ' && c <= REPLACEMENT ? c : REPLACEMENT);
             }
         }
     }

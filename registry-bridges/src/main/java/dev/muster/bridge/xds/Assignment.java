@@ -38,20 +38,25 @@ final class Assignment {
 
     private Assignment() {}
 
-    /**
-     * Returns the encoded assignment. It is empty for a service without instances.
-     *
-     * @param name the name by which the client has asked
-     */
-    static ByteString of(String name, @Nullable ServiceEntry service) {
+    /** Returns the encoded assignment without its name, which clients write in different ways. It is empty without instances. */
+    static ByteString endpoints(@Nullable ServiceEntry service) {
         Assignment assignment = new Assignment();
         if (service != null) {
             assignment.addInstances(service);
         }
-        ClusterLoadAssignment.Builder encoded =
-                ClusterLoadAssignment.newBuilder().setClusterName(name);
+        ClusterLoadAssignment.Builder encoded = ClusterLoadAssignment.newBuilder();
         assignment.zones.values().forEach(encoded::addEndpoints);
-        return ResourceType.ASSIGNMENT.encode(encoded.build());
+        return encoded.build().toByteString();
+    }
+
+    /** Returns the resource with these {@link #endpoints}, for a client that has asked by this name. */
+    static ByteString named(String name, ByteString endpoints) {
+        // Two encoded messages in a row are one message with the fields of both.
+        return ResourceType.ASSIGNMENT.encode(ClusterLoadAssignment.newBuilder()
+                .setClusterName(name)
+                .build()
+                .toByteString()
+                .concat(endpoints));
     }
 
     private void addInstances(ServiceEntry service) {

@@ -2,12 +2,14 @@
 package dev.muster.bridge.xds;
 
 import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.Faults;
 import dev.muster.bridge.Renderer;
 import dev.muster.bridge.xds.v3.AggregatedDiscoveryServiceGrpc.AggregatedDiscoveryServiceImplBase;
 import dev.muster.bridge.xds.v3.DiscoveryRequest;
 import dev.muster.bridge.xds.v3.DiscoveryResponse;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
+import dev.muster.v1.Reason;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -28,6 +30,8 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
     private static final int MAX_STREAMS = 10_000;
     /** The names of all streams. A client follows each service as listener, cluster and assignment. */
     private static final int MAX_NAMES = 500_000;
+    /** The names of all streams may need the heap divided by this. */
+    private static final int HEAP_DIVISOR = 4;
     /** The shortest time between two rounds. Changes within it are sent together. */
     private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** The pause after a round, as a multiple of its duration. Under many changes, rounds use a fifth of a processor. */
@@ -35,6 +39,8 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
 
     private final Supplier<BridgeCaller> callers;
     private final Function<Throwable, Throwable> errors;
+    private final long maxBytes;
+    private final Faults faults = new Faults();
     /** Refuses no task: a stream has at most a few in it, because it takes one request after the other. */
     private final Renderer thread = new Renderer(Integer.MAX_VALUE);
 
@@ -45,8 +51,9 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
 
     // The thread owns the following fields.
     private final Set<DiscoveryStream> streams = new LinkedHashSet<>();
-    private final Resources resources = new Resources();
+    private final Resources resources;
     private int names;
+    private long bytes;
     private boolean closed;
 
     /**
@@ -56,8 +63,16 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
      * @param errors converts a failure to the exception that a call ends with
      */
     public DiscoveryService(Supplier<BridgeCaller> callers, Function<Throwable, Throwable> errors) {
+        this(callers, errors, new Resources(), Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    }
+
+    /** {@code maxBytes} is the memory that the names of all streams may need. */
+    DiscoveryService(
+            Supplier<BridgeCaller> callers, Function<Throwable, Throwable> errors, Resources resources, long maxBytes) {
         this.callers = callers;
         this.errors = errors;
+        this.resources = resources;
+        this.maxBytes = maxBytes;
     }
 
     /** Ends the streams of clients whose credentials are not valid any more. Does not block. */
@@ -71,11 +86,21 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
         if (followed && roundQueued.compareAndSet(false, true)) {
             long wait = nextRound - System.nanoTime();
             if (wait <= 0) {
-                thread.execute(this::runRound);
+                queueRound();
             } else {
-                CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, thread)
-                        .execute(this::runRound);
+                CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, Runnable::run)
+                        .execute(this::queueRound);
             }
+        }
+    }
+
+    private void queueRound() {
+        try {
+            thread.execute(this::runRound);
+        } catch (RuntimeException | Error noThread) {
+            // The next change tries again.
+            roundQueued.set(false);
+            faults.log(noThread);
         }
     }
 
@@ -132,19 +157,31 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
 
     private void take(DiscoveryStream stream, DiscoveryRequest request) {
         names -= stream.names();
+        bytes -= stream.bytes();
         boolean hasFurtherNames;
         try {
             hasFurtherNames = stream.take(request);
         } finally {
             names += stream.names();
+            bytes += stream.bytes();
         }
         if (names > MAX_NAMES) {
             throw Rejection.limit("names that all xDS clients of this node follow", MAX_NAMES);
+        }
+        if (bytes > maxBytes) {
+            throw Rejection.of(
+                    Reason.REASON_LIMIT,
+                    "memory for the names that all xDS clients of this node follow: " + maxBytes
+                            + " bytes is reached; use another node, or give this one a larger heap");
         }
         if (hasFurtherNames) {
             // So that the client sees what it has registered before.
             advance();
             stream.update();
+        }
+        if (resources.size() > 2 * names) {
+            // Clients have replaced their names, and without a change of the state there is no round.
+            updateAll();
         }
         stream.takeNext();
     }
@@ -154,7 +191,7 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
         long started = System.nanoTime();
         try {
             advance();
-        } catch (RuntimeException noState) {
+        } catch (RuntimeException | Error noState) {
             // This node has not caught up since its start. Clients keep what they know and use another one.
             List.copyOf(streams).forEach(stream -> fail(stream, noState));
         }
@@ -170,23 +207,24 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
         RegistryState newest = streams.iterator().next().state();
         if (resources.advance(newest) || !accessChecked) {
             accessChecked = true;
-            for (DiscoveryStream stream : List.copyOf(streams)) {
-                run(stream, stream::update);
-            }
-            resources.removeUnused();
+            updateAll();
         }
+    }
+
+    private void updateAll() {
+        resources.retainUsedBy(() -> List.copyOf(streams).forEach(stream -> run(stream, stream::update)));
     }
 
     private void execute(DiscoveryStream stream, Runnable task) {
         thread.execute(() -> run(stream, task));
     }
 
-    /** Runs a task of a stream that has not ended. An exception ends this stream only. */
+    /** Runs a task of a stream that has not ended. A failure ends this stream only. */
     private void run(DiscoveryStream stream, Runnable task) {
         if (streams.contains(stream)) {
             try {
                 task.run();
-            } catch (RuntimeException failure) {
+            } catch (RuntimeException | Error failure) {
                 fail(stream, failure);
             }
         }
@@ -199,14 +237,19 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
                 .asRuntimeException());
     }
 
-    private void fail(DiscoveryStream stream, RuntimeException failure) {
+    private void fail(DiscoveryStream stream, Throwable failure) {
         remove(stream);
-        stream.fail(errors.apply(failure));
+        Throwable error = errors.apply(failure);
+        if (Status.fromThrowable(error).getCode() == Status.Code.INTERNAL) {
+            faults.log(failure);
+        }
+        stream.fail(error);
     }
 
     private void remove(DiscoveryStream stream) {
         if (streams.remove(stream)) {
             names -= stream.names();
+            bytes -= stream.bytes();
         }
         if (streams.isEmpty()) {
             followed = false;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.xds;
 
+import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.View;
 import dev.muster.bridge.xds.v3.DiscoveryRequest;
 import dev.muster.bridge.xds.v3.DiscoveryResponse;
+import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -51,6 +53,11 @@ final class DiscoveryStream {
         return subscriptions.values().stream().mapToInt(Subscription::size).sum();
     }
 
+    /** An estimate of the memory that these names need. */
+    long bytes() {
+        return subscriptions.values().stream().mapToLong(Subscription::bytes).sum();
+    }
+
     /**
      * Processes a request: names to follow, the acknowledgement of a response, or both. Returns whether the client needs a response.
      *
@@ -58,6 +65,7 @@ final class DiscoveryStream {
      */
     boolean take(DiscoveryRequest request) {
         if (request.hasNode()) {
+            checkLength("node.cluster", request.getNode().getCluster(), Limits.MAX_NAME_CHARS);
             namespace = request.getNode().getCluster();
         }
         if (request.hasErrorDetail() && !hasRejected) {
@@ -73,6 +81,7 @@ final class DiscoveryStream {
         if (type == null) {
             return false;
         }
+        request.getResourceNamesList().forEach(name -> checkLength("resource_names", name, Resources.MAX_NAME_BYTES));
         Subscription subscription = subscriptions.computeIfAbsent(type, Subscription::new);
         if (!subscription.isCurrent(request.getResponseNonce())
                 || !subscription.follow(request.getResourceNamesList())) {
@@ -100,6 +109,12 @@ final class DiscoveryStream {
         client.onError(error);
     }
 
+    private static void checkLength(String field, String name, int maxBytes) {
+        if (Utf8.encodedLength(name) > maxBytes) {
+            throw Rejection.invalid(field, name, "at most " + maxBytes + " bytes");
+        }
+    }
+
     private static String printable(String text) {
         return text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARS)).replaceAll("[^ -~]", "?");
     }
@@ -115,7 +130,7 @@ final class DiscoveryStream {
     }
 
     private boolean respond(ResourceType type, Subscription subscription, View view) {
-        List<ByteString> next = subscription.next(name -> resources.get(type, namespace, name, view));
+        List<ByteString> next = subscription.next(name -> resources.endpoints(namespace, name, view));
         if (next == null) {
             return false;
         }

@@ -39,18 +39,20 @@ enum ResourceType {
 
     /** Encodes a resource of this type. */
     ByteString encode(MessageLite resource) {
-        return typed(url, resource).toByteString();
+        return encode(resource.toByteString());
+    }
+
+    /** Adds the type to the encoded fields of a resource. */
+    ByteString encode(ByteString fields) {
+        return typed(url, fields).toByteString();
     }
 
     /** Returns a message together with its type, for fields that accept several types. */
     static TypedMessage nested(String name, MessageLite message) {
-        return typed(PREFIX + name, message);
+        return typed(PREFIX + name, message.toByteString());
     }
 
-    private static TypedMessage typed(String url, MessageLite message) {
-        return TypedMessage.newBuilder()
-                .setTypeUrl(url)
-                .setValue(message.toByteString())
-                .build();
+    private static TypedMessage typed(String url, ByteString message) {
+        return TypedMessage.newBuilder().setTypeUrl(url).setValue(message).build();
     }
 }

@@ -3,6 +3,7 @@ package dev.muster.bridge.xds;
 
 import com.google.protobuf.ByteString;
 import dev.muster.bridge.View;
+import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
@@ -11,34 +12,34 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resources of all names as of one state of the registry. All clients that follow a service share its assignment, which is encoded
- * again only when the service has changed. Confined to one thread.
+ * The endpoints of all followed services as of one state of the registry. All clients that follow a service share them, by whatever name
+ * they ask. They are encoded again only when the service has changed. Confined to one thread.
  */
 final class Resources {
     /** Names that end like this begin with a service and its namespace, as in DNS: {@code orders.test.ns.muster}. */
     private static final String OTHER_NAMESPACE = ".ns.muster";
 
-    private final Map<Key, Shared> assignments = new HashMap<>();
+    /** The length of such a name with the longest service and the longest namespace. */
+    static final int MAX_NAME_BYTES = 2 * Limits.MAX_NAME_CHARS + 1 + OTHER_NAMESPACE.length();
+
+    private final Map<ServiceName, Shared> assignments = new HashMap<>();
     private RegistryState state = RegistryState.empty();
     private int round;
 
-    /** The name as the client has written it, because the assignment has to contain it. */
-    private record Key(String namespace, String name) {}
-
-    /** The assignment of a service at this revision. */
+    /** The endpoints of a service at this revision. */
     private static final class Shared {
         private final ServiceName service;
         private final long epoch;
         private final long revision;
-        private final ByteString assignment;
+        private final ByteString endpoints;
         private int usedInRound;
 
-        Shared(ServiceName service, RegistryState state, String name) {
+        Shared(ServiceName service, RegistryState state) {
             ServiceEntry entry = state.catalog().service(service);
             this.service = service;
             this.epoch = state.epochOrdinal();
             this.revision = revision(entry);
-            this.assignment = Assignment.of(name, entry);
+            this.endpoints = Assignment.endpoints(entry);
         }
 
         boolean isCurrent(RegistryState state) {
@@ -64,43 +65,41 @@ final class Resources {
     }
 
     /**
-     * Returns a resource.
+     * Returns the {@link Assignment#endpoints} for a name.
      *
      * @param namespace the namespace of names without one
      * @param view decides whether the client may read the service; otherwise, it has no instances
      */
-    ByteString get(ResourceType type, String namespace, String name, View view) {
-        return switch (type) {
-            case LISTENER -> Routes.listener(name);
-            case CLUSTER -> Routes.cluster(name);
-            case ASSIGNMENT -> assignment(new Key(namespace, name), view);
-        };
+    ByteString endpoints(String namespace, String name, View view) {
+        ServiceName service = service(namespace, name);
+        if (!view.includes(service)) {
+            return ByteString.EMPTY;
+        }
+        Shared known = assignments.get(service);
+        if (known == null || !known.isCurrent(state)) {
+            known = new Shared(service, state);
+            assignments.put(service, known);
+        }
+        known.usedInRound = round;
+        return known.endpoints;
     }
 
-    /** Forgets the assignments that no client has needed since the last call. */
-    void removeUnused() {
-        assignments.values().removeIf(shared -> shared.usedInRound != round);
+    /** The number of services whose endpoints are kept. */
+    int size() {
+        return assignments.size();
+    }
+
+    /** Runs a round, and forgets the services that it has not needed. */
+    void retainUsedBy(Runnable updates) {
         round++;
+        updates.run();
+        assignments.values().removeIf(shared -> shared.usedInRound != round);
     }
 
     /** Forgets everything, because there are no clients. */
     void clear() {
         assignments.clear();
         state = RegistryState.empty();
-    }
-
-    private ByteString assignment(Key key, View view) {
-        ServiceName service = service(key.namespace(), key.name());
-        if (!view.includes(service)) {
-            return Assignment.of(key.name(), null);
-        }
-        Shared known = assignments.get(key);
-        if (known == null || !known.isCurrent(state)) {
-            known = new Shared(service, state, key.name());
-            assignments.put(key, known);
-        }
-        known.usedInRound = round;
-        return known.assignment;
     }
 
     private static ServiceName service(String namespace, String name) {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.xds;
 
+import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,12 @@ import org.jspecify.annotations.Nullable;
 final class Subscription {
     /** Clients accept messages of 4 MB. */
     private static final int MAX_RESPONSE_BYTES = 1024 * 1024;
+    /** The objects that a name needs here and in {@link Resources}, without its characters. */
+    private static final int NAME_BYTES = 400;
+    /** {@link Resources} can keep two further names for each one that is followed. */
+    private static final int COPIES_OF_NAME = 3;
+    /** In place of a resource that the client has not received yet. It differs from all encoded endpoints. */
+    private static final ByteString NOTHING = ByteString.copyFromUtf8("nothing");
     /** In place of a resource that never changes. */
     private static final ByteString RECEIVED = ByteString.copyFromUtf8("received");
 
@@ -27,17 +35,27 @@ final class Subscription {
     /** Identifies the last response. A client repeats it in the requests that it sends afterwards. */
     private String nonce = "";
 
+    private long bytes;
+
     Subscription(ResourceType type) {
         this.type = type;
     }
 
-    /** Whether the client had received the last response when it sent a request with this nonce. If not, it will send another one. */
+    /**
+     * Whether the client had received the last response when it sent a request with this nonce. If not, it will send another one. Before
+     * the first response, some clients send a nonce of an earlier stream.
+     */
     boolean isCurrent(String requestNonce) {
-        return requestNonce.isEmpty() || requestNonce.equals(nonce);
+        return nonce.isEmpty() || requestNonce.isEmpty() || requestNonce.equals(nonce);
     }
 
     int size() {
         return received.size();
+    }
+
+    /** An estimate of the memory that the names need. */
+    long bytes() {
+        return bytes;
     }
 
     /**
@@ -45,20 +63,27 @@ final class Subscription {
      * name that returns after it was missing counts as a further one.
      */
     boolean follow(Collection<String> names) {
-        received.keySet().retainAll(names);
+        received.keySet().retainAll(new HashSet<>(names));
         int before = received.size();
-        names.forEach(name -> received.putIfAbsent(name, ByteString.EMPTY));
+        names.forEach(name -> received.putIfAbsent(name, NOTHING));
+        bytes = received.keySet().stream()
+                .mapToLong(name -> NAME_BYTES + (long) COPIES_OF_NAME * Utf8.encodedLength(name))
+                .sum();
         return received.size() > before || (names.isEmpty() && nonce.isEmpty());
     }
 
     /**
      * Returns the resources of the next response, and counts them as received; null if the client needs none.
      *
-     * @param resources returns the current resource of a name
+     * @param endpoints returns the current {@link Assignment#endpoints} for a name
      */
     @Nullable
-    List<ByteString> next(Function<String, ByteString> resources) {
-        return type == ResourceType.ASSIGNMENT ? changed(resources) : all(resources);
+    List<ByteString> next(Function<String, ByteString> endpoints) {
+        return switch (type) {
+            case LISTENER -> all(Routes::listener);
+            case CLUSTER -> all(Routes::cluster);
+            case ASSIGNMENT -> changed(endpoints);
+        };
     }
 
     /** The response with this nonce has been sent. */
@@ -69,7 +94,7 @@ final class Subscription {
     private @Nullable List<ByteString> all(Function<String, ByteString> resources) {
         // A client that begins without names asks for everything there is. It waits for an answer, although that is
         // empty.
-        boolean unanswered = received.isEmpty() ? nonce.isEmpty() : received.containsValue(ByteString.EMPTY);
+        boolean unanswered = received.isEmpty() ? nonce.isEmpty() : received.containsValue(NOTHING);
         if (!unanswered) {
             return null;
         }
@@ -81,19 +106,21 @@ final class Subscription {
         return all;
     }
 
-    private @Nullable List<ByteString> changed(Function<String, ByteString> resources) {
+    private @Nullable List<ByteString> changed(Function<String, ByteString> endpoints) {
         List<ByteString> changed = new ArrayList<>();
-        int bytes = 0;
+        int responseBytes = 0;
         for (Map.Entry<String, ByteString> entry : received.entrySet()) {
-            ByteString resource = resources.apply(entry.getKey());
-            if (!resource.equals(entry.getValue())) {
-                if (!changed.isEmpty() && bytes + resource.size() > MAX_RESPONSE_BYTES) {
+            ByteString current = endpoints.apply(entry.getKey());
+            if (!current.equals(entry.getValue())) {
+                ByteString resource = Assignment.named(entry.getKey(), current);
+                if (!changed.isEmpty() && responseBytes + resource.size() > MAX_RESPONSE_BYTES) {
                     break;
                 }
-                bytes += resource.size();
+                responseBytes += resource.size();
                 changed.add(resource);
-                entry.setValue(resource);
             }
+            // Also if it is equal, so that all clients refer to the same copy.
+            entry.setValue(current);
         }
         return changed.isEmpty() ? null : changed;
     }

@@ -37,12 +37,18 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class DiscoveryServiceTest {
     private static final int CLIENT_LIMIT_BYTES = 4 * 1024 * 1024;
+    /** Enough for one client with as many and as long names as possible. */
+    private static final int MAX_BYTES = 3_000_000;
 
     private volatile Supplier<RegistryState> state = () -> States.of(List.of());
-    private final BridgeCaller caller = States.reader(() -> state.get());
+    private volatile Runnable onRequest = () -> {};
+    private final BridgeCaller caller = States.reader(() -> state.get(), () -> onRequest.run());
+    private final Resources resources = new Resources();
     private final DiscoveryService service = new DiscoveryService(
             () -> caller,
-            failure -> failure instanceof Rejection rejected ? ErrorStatus.of(rejected.error()) : failure);
+            failure -> failure instanceof Rejection rejected ? ErrorStatus.of(rejected.error()) : failure,
+            resources,
+            MAX_BYTES);
     private final List<Instance.Builder> registrations = new ArrayList<>();
     private Server server;
     private ManagedChannel channel;
@@ -140,6 +146,88 @@ final class DiscoveryServiceTest {
         assertThat(client.nextAssignments())
                 .extracting(ClusterLoadAssignment::getClusterName)
                 .containsExactly("c");
+    }
+
+    /** Older versions of Envoy and of gRPC for Node.js keep the nonce when they connect again. */
+    @Test
+    void theFirstRequestMayHaveTheNonceOfAnEarlierStream() throws InterruptedException {
+        DiscoveryClient client = new DiscoveryClient(channel);
+
+        client.send(ResourceType.ASSIGNMENT, "17", "orders");
+
+        assertThat(client.nextAssignments()).hasSize(1);
+    }
+
+    @Test
+    void namesAndNamespacesHaveALongestLength() {
+        DiscoveryClient name = new DiscoveryClient(channel);
+        name.send(ResourceType.ASSIGNMENT, "", names(1)[0] + "x");
+        DiscoveryClient namespace = new DiscoveryClient(channel);
+        namespace.send(DiscoveryClient.request(ResourceType.ASSIGNMENT, "", "orders")
+                .setNode(Node.newBuilder().setCluster("n".repeat(Limits.MAX_NAME_CHARS + 1)))
+                .build());
+
+        assertThat(name.awaitEnd().getDescription()).contains("resource_names", "at most 267 bytes");
+        assertThat(namespace.awaitEnd().getDescription()).contains("node.cluster", "at most 128 bytes");
+    }
+
+    @Test
+    void namesThatNobodyFollowsAreForgottenWithoutAChange() throws InterruptedException {
+        DiscoveryClient client = new DiscoveryClient(channel);
+        for (int i = 0; i < 100; i++) {
+            client.send(ResourceType.ASSIGNMENT, "", "service-" + i);
+            assertThat(client.nextAssignments()).hasSize(1);
+        }
+
+        assertThat(resources.size()).isLessThanOrEqualTo(3);
+    }
+
+    @Test
+    void allNamesOfAServiceShareItsEndpoints() throws InterruptedException {
+        registerOnly(instance("orders", "o1", "10.0.0.5", 80));
+        DiscoveryClient client = new DiscoveryClient(channel);
+
+        client.send(ResourceType.ASSIGNMENT, "", "orders", "ORDERS", "orders.default.ns.muster");
+
+        assertThat(client.nextAssignments())
+                .allSatisfy(assignment -> assertThat(addresses(assignment)).containsExactly("10.0.0.5:80"))
+                .extracting(ClusterLoadAssignment::getClusterName)
+                .containsExactly("orders", "ORDERS", "orders.default.ns.muster");
+        assertThat(resources.size()).isOne();
+    }
+
+    @Test
+    void theNamesOfAllClientsHaveBoundedMemory() throws InterruptedException {
+        String[] many = names(DiscoveryStream.MAX_NAMES);
+        DiscoveryClient first = new DiscoveryClient(channel);
+        first.send(ResourceType.CLUSTER, "", many);
+        assertThat(first.next().getResourcesCount()).isEqualTo(many.length);
+
+        DiscoveryClient second = new DiscoveryClient(channel);
+        second.send(ResourceType.CLUSTER, "", many);
+        assertThat(second.awaitEnd().getDescription()).contains(MAX_BYTES + " bytes is reached");
+
+        first.complete();
+        DiscoveryClient third = new DiscoveryClient(channel);
+        third.send(ResourceType.CLUSTER, "", many);
+        assertThat(third.next().getResourcesCount()).isEqualTo(many.length);
+    }
+
+    @Test
+    void anErrorEndsOneStreamOnly() throws InterruptedException {
+        DiscoveryClient other = new DiscoveryClient(channel);
+        other.send(ResourceType.ASSIGNMENT, "", "orders");
+        assertThat(other.nextAssignments()).hasSize(1);
+        onRequest = () -> {
+            throw new StackOverflowError("thrown by a test");
+        };
+
+        DiscoveryClient failing = new DiscoveryClient(channel);
+        failing.send(ResourceType.ASSIGNMENT, "", "orders");
+
+        assertThat(failing.awaitEnd().isOk()).isFalse();
+        registerOnly(instance("orders", "o1", "10.0.0.5", 80));
+        assertThat(addresses(other.nextAssignments().get(0))).containsExactly("10.0.0.5:80");
     }
 
     @Test
@@ -313,8 +401,8 @@ final class DiscoveryServiceTest {
                         .setWeight(5)
                         .build()));
 
-        ClusterLoadAssignment assignment = DiscoveryClient.assignment(
-                Assignment.of("Orders", registered.catalog().service(ServiceName.of("", "orders"))));
+        ClusterLoadAssignment assignment = DiscoveryClient.assignment(Assignment.named(
+                "Orders", Assignment.endpoints(registered.catalog().service(ServiceName.of("", "orders")))));
 
         assertThat(assignment.getClusterName()).isEqualTo("Orders");
         assertThat(assignment.getEndpointsList())
@@ -330,9 +418,11 @@ final class DiscoveryServiceTest {
         return instance.setKey(key);
     }
 
+    /** Returns names that are as long as possible. */
     private static String[] names(int count) {
+        String namespace = "n".repeat(Limits.MAX_NAME_CHARS);
         return IntStream.range(0, count)
-                .mapToObj(i -> String.format("%0" + Limits.MAX_NAME_CHARS + "d", i))
+                .mapToObj(i -> String.format("%0" + Limits.MAX_NAME_CHARS + "d.%s.ns.muster", i, namespace))
                 .toArray(String[]::new);
     }
 

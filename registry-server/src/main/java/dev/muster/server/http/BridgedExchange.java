@@ -4,9 +4,12 @@ package dev.muster.server.http;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.bridge.BridgeResponse;
+import dev.muster.bridge.Faults;
 import dev.muster.bridge.HttpBridge;
+import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.LocalClients;
 import dev.muster.server.rpc.access.LocalCaller;
+import dev.muster.v1.Reason;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
@@ -16,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Passes an exchange to a bridge. Thread-safe. */
 final class BridgedExchange implements BridgeRequest {
+    private static final Faults FAULTS = new Faults();
+
     private final Exchange exchange;
     private final LocalClients clients;
 
@@ -25,7 +30,7 @@ final class BridgedExchange implements BridgeRequest {
     }
 
     static void answer(HttpBridge bridge, Exchange exchange, LocalClients clients) {
-        CompletableFuture<BridgeResponse> answer = bridge.answer(new BridgedExchange(exchange, clients));
+        CompletableFuture<BridgeResponse> answer = start(bridge, new BridgedExchange(exchange, clients));
         exchange.whenCancelled(() -> answer.cancel(false));
         var unused = answer.whenComplete((response, failure) -> {
             if (failure == null) {
@@ -34,10 +39,31 @@ final class BridgedExchange implements BridgeRequest {
                         response.contentType(),
                         response.body(),
                         response.headers()));
-            } else {
-                exchange.fail(failure);
+            } else if (!answer.isCancelled()) {
+                exchange.respond(error(bridge, failure));
             }
         });
+    }
+
+    private static CompletableFuture<BridgeResponse> start(HttpBridge bridge, BridgeRequest request) {
+        try {
+            return bridge.answer(request);
+        } catch (RuntimeException | Error failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+
+    private static Response error(HttpBridge bridge, Throwable failure) {
+        dev.muster.v1.Error error = Statuses.error(failure);
+        if (error.getReason() == Reason.REASON_INTERNAL) {
+            FAULTS.log(failure);
+        }
+        Response response = ErrorBody.of(error);
+        for (Map.Entry<String, String> header :
+                bridge.errorHeaders(error.getReason()).entrySet()) {
+            response = response.withHeader(header.getKey(), header.getValue());
+        }
+        return response;
     }
 
     @Override

@@ -65,6 +65,11 @@ public final class LocalClients {
         }
 
         @Override
+        public void authorize(Message request) {
+            reads.authorize(caller, state().access(), request);
+        }
+
+        @Override
         public RegistryState state() {
             return catchUp.replica().state();
         }

@@ -12,6 +12,7 @@ import dev.muster.server.replica.CatchUp;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.rpc.LocalClients;
+import dev.muster.server.rpc.RpcConfig;
 import dev.muster.server.rpc.TestNode;
 import dev.muster.server.task.FakeEventLoop;
 import dev.muster.server.tls.NodeTls;
@@ -25,7 +26,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,10 +41,15 @@ final class BridgedPort implements AutoCloseable {
     /** Whether the node says that it is ready. */
     volatile boolean ready = true;
 
-    private final TestNode node = TestNode.leader();
+    private final TestNode node;
     private final HttpPort port;
 
     BridgedPort() throws IOException {
+        this(TestNode.config());
+    }
+
+    BridgedPort(RpcConfig config) throws IOException {
+        node = TestNode.leader(config);
         CatchUp catchUp = new CatchUp();
         catchUp.follow(node.replica, () -> ready, new FakeEventLoop());
         Changes changes = new Changes();
@@ -73,6 +83,44 @@ final class BridgedPort implements AutoCloseable {
                 send("PUT", "/v1/services/" + path, "{\"endpoints\":[" + endpoint + "]" + fields + "}");
         if (response.statusCode() != 200) {
             throw new IllegalArgumentException(response.body());
+        }
+    }
+
+    /** Restricts access. "admin-token" is that of an operator, and "api-token" may read and register the service "orders". */
+    void restrictAccess() {
+        role("orders", "\"read\",\"register\"", "orders");
+        principal("admin", "operator");
+        principal("api", "orders");
+        access("{\"setPrincipal\":{\"name\":\"anonymous\"}}");
+    }
+
+    /** Creates a role with permissions for one service. */
+    void role(String name, String permissions, String service) {
+        access("{\"setRole\":{\"name\":\"" + name + "\",\"rules\":[{\"permissions\":[" + permissions
+                + "],\"namespace\":\"*\",\"name\":\"" + service + "\"}]}}");
+    }
+
+    /** Creates a principal whose token is its name followed by "-token". */
+    void principal(String name, String role) {
+        access("{\"setPrincipal\":{\"name\":\"" + name + "\",\"roles\":[\"" + role + "\"]}}");
+        access("{\"addCredential\":{\"principal\":\"" + name + "\",\"credential\":{\"id\":\"t\",\"tokenHash\":\""
+                + hash(name + "-token") + "\"}}}");
+    }
+
+    private void access(String change) {
+        HttpResponse<String> response = send("POST", "/v1/access", change);
+        if (response.statusCode() != 200) {
+            throw new IllegalArgumentException(response.body());
+        }
+    }
+
+    private static String hash(String token) {
+        try {
+            return Base64.getEncoder()
+                    .encodeToString(
+                            MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -2,10 +2,13 @@
 package dev.muster.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import dev.muster.server.rpc.TestNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ConsulBridgeTest {
     private static final String ORDERS = "/v1/health/service/orders";
+    private static final String[] HEADERS = {"x-consul-index", "x-consul-knownleader", "x-consul-lastcontact"};
 
     private BridgedPort port;
 
@@ -123,6 +127,30 @@ final class ConsulBridgeTest {
         assertThat(port.status("GET", ORDERS, "", "X-Consul-Token", "")).isEqualTo(200);
     }
 
+    /** The client for Python sends it as a parameter. */
+    @Test
+    void theTokenIsAHeaderOrAParameter() {
+        port.restrictAccess();
+        assertThat(port.status("GET", ORDERS + "?token=api-token", "")).isEqualTo(200);
+        assertThat(port.status("GET", ORDERS + "?token=", "", "X-Consul-Token", "api-token"))
+                .isEqualTo(200);
+        assertThat(port.status("GET", ORDERS + "?token=wrong", "")).isEqualTo(401);
+
+        HttpResponse<String> denied = port.send("GET", ORDERS, "");
+        assertThat(denied.statusCode()).isEqualTo(403);
+        assertThat(denied.headers().map()).containsKeys(HEADERS);
+    }
+
+    /** The client for Python takes the body for a list if a response with this status has an index. */
+    @Test
+    void aClientThatSendsTooManyRequestsGetsNoIndex() throws IOException {
+        try (BridgedPort limited = new BridgedPort(TestNode.config().withRequestsPerSecond(1))) {
+            HttpResponse<String> refused = await().pollInterval(Duration.ofMillis(1))
+                    .until(() -> limited.send("GET", ORDERS, ""), response -> response.statusCode() == 429);
+            assertThat(refused.headers().map()).containsKey("retry-after").doesNotContainKey("x-consul-index");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"filter=Meta.a==b", "node-meta=a:b", "dc=dc2", "peer=p", "index=x", "wait=soon"})
     void whatCannotBeRespectedIsRefused(String query) {
@@ -141,6 +169,7 @@ final class ConsulBridgeTest {
     void allOtherCallsAreNotImplemented(String method, String path) {
         HttpResponse<String> response = port.send(method, path, "");
         assertThat(response.statusCode()).isEqualTo(501);
+        assertThat(response.headers().map()).containsKeys(HEADERS);
         assertThat(response.body()).contains("programs can only read services here");
     }
 }

@@ -5,22 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Random;
 import java.util.zip.GZIPInputStream;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.w3c.dom.Document;
+import org.xml.sax.InputSource;
 
 final class EurekaBridgeTest {
     private static final String APP = "/eureka/apps/ORDERS";
     private static final String INSTANCE = APP + "/h1:orders:8080";
+    private static final String NATIVE = "/v1/services/orders/h1:orders:8080";
 
     private BridgedPort port;
 
@@ -94,8 +101,8 @@ final class EurekaBridgeTest {
         assertThat(listed("homePageUrl")).isEqualTo("http://10.0.0.5:8080/");
     }
 
-    private String listed(String field) {
-        return port.json(INSTANCE)
+    private String listed(String field, String... headers) {
+        return port.json(INSTANCE, headers)
                 .getAsJsonObject()
                 .getAsJsonObject("instance")
                 .get(field)
@@ -197,11 +204,7 @@ final class EurekaBridgeTest {
     @Test
     void thePasswordOfTheUrlIsTheToken() {
         port.register("billing/b1", "");
-        access("{\"setRole\":{\"name\":\"orders\",\"rules\":[{\"permissions\":[\"read\",\"register\"],"
-                + "\"namespace\":\"*\",\"name\":\"orders\"}]}}");
-        principal("admin", "admin-token", "operator");
-        principal("api", "api-token", "orders");
-        access("{\"setPrincipal\":{\"name\":\"anonymous\"}}");
+        port.restrictAccess();
 
         assertThat(port.status("POST", APP, instance("UP", 1))).isEqualTo(403);
         assertThat(port.status("POST", APP, instance("UP", 1), "Authorization", basic("wrong")))
@@ -220,25 +223,120 @@ final class EurekaBridgeTest {
         assertThat(port.status("GET", "/eureka/apps", "")).isEqualTo(403);
     }
 
-    private void access(String change) {
-        HttpResponse<String> response = port.send("POST", "/v1/access", change);
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-    }
+    @Test
+    void credentialsAreCheckedBeforeTheInstanceIsLookedUp() {
+        port.role("billing", "\"register\"", "billing");
+        port.principal("billing", "billing");
+        port.restrictAccess();
+        port.status("POST", APP, instance("UP", 1), as("api"));
 
-    private void principal(String name, String token, String role) {
-        access("{\"setPrincipal\":{\"name\":\"" + name + "\",\"roles\":[\"" + role + "\"]}}");
-        access("{\"addCredential\":{\"principal\":\"" + name + "\",\"credential\":{\"id\":\"t\",\"tokenHash\":\""
-                + hash(token) + "\"}}}");
-    }
-
-    private static String hash(String token) {
-        try {
-            return Base64.getEncoder()
-                    .encodeToString(java.security.MessageDigest.getInstance("SHA-256")
-                            .digest(token.getBytes(StandardCharsets.UTF_8)));
-        } catch (java.security.NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
+        for (String path : List.of(INSTANCE, APP + "/unknown", INSTANCE + "/status?value=UP")) {
+            for (String method : List.of("PUT", "DELETE")) {
+                assertThat(List.of(
+                                port.status(method, path, "", as("wrong")),
+                                port.status(method, path, ""),
+                                port.status(method, path, "", as("billing"))))
+                        .as("%s %s", method, path)
+                        .containsExactly(401, 403, 403);
+            }
         }
+
+        String own = "/eureka/apps/BILLING";
+        assertThat(port.status("POST", own, instance("UP", 1), as("billing"))).isEqualTo(204);
+        for (String method : List.of("PUT", "DELETE")) {
+            assertThat(port.status(method, own + "/h1:orders:8080", "", as("billing")))
+                    .as("without the permission to read")
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void anOperatorChangesAndCancelsInstancesOfOtherPrincipals() {
+        port.restrictAccess();
+        port.status("POST", APP, instance("UP", 1), as("api"));
+
+        assertThat(port.status("PUT", INSTANCE + "/status?value=OUT_OF_SERVICE", "", as("admin")))
+                .isEqualTo(200);
+        assertThat(listed("status", as("api"))).isEqualTo("OUT_OF_SERVICE");
+        assertThat(port.status("DELETE", INSTANCE + "/status", "", as("admin"))).isEqualTo(200);
+        assertThat(listed("status", as("api"))).isEqualTo("UP");
+        assertThat(port.status("PUT", INSTANCE, "", as("api"))).isEqualTo(200);
+
+        assertThat(port.status("DELETE", INSTANCE, "", as("admin"))).isEqualTo(200);
+        assertThat(port.status("GET", NATIVE, "", "Authorization", "Bearer admin-token"))
+                .isEqualTo(404);
+    }
+
+    @Test
+    void withRestrictedAccessNoInstanceHasTheVipAddressOfAnotherService() {
+        String foreign = instance("UP", 1)
+                .replace("\"vipAddress\":\"orders\"", "\"vipAddress\":\"orders,billing\"")
+                .replace("\"secureVipAddress\":null", "\"secureVipAddress\":\"Orders\"");
+        port.status("POST", APP, foreign);
+        port.register("orders/o2", entry("\"secureVipAddress\":\"billing\""));
+        assertThat(listed("vipAddress")).isEqualTo("orders,billing");
+
+        port.restrictAccess();
+        assertThat(port.status("POST", APP, foreign, as("api"))).isEqualTo(204);
+
+        for (String path : List.of("/eureka/apps", "/eureka/apps/delta", APP, INSTANCE, APP + "/o2")) {
+            for (String form : List.of("application/json", "application/xml")) {
+                assertThat(port.send("GET", path, "", "Authorization", basic("admin-token"), "Accept", form)
+                                .body())
+                        .contains("vipAddress")
+                        .doesNotContain("billing");
+            }
+        }
+        assertThat(listed("secureVipAddress", as("api"))).isEqualTo("Orders");
+    }
+
+    @Test
+    void noMetadataMakesTheListUnreadable() throws Exception {
+        port.register("orders/keys", ",\"metadata\":{\"@a b\":\"1\",\"@class\":\"x\",\"$\":\"2\",\"k\":\"\\uffff\"}");
+        port.register("orders/types", entry("\"x\":null,\"\":[],\"homePageUrl\":{},\"ipAddr\":null"));
+        port.register("orders/texts", entry("\"homePageUrl\":\"\\u0000\",\"lastDirtyTimestamp\":\"soon\""));
+        port.register("orders/fields", entry("\"app\":\"BILLING\",\"status\":\"GONE\",\"port\":\"none\""));
+
+        HttpResponse<String> xml = port.send("GET", "/eureka/apps", "", "Accept", "application/xml");
+        assertThat(xml.statusCode()).as(xml.body()).isEqualTo(200);
+        Document list = DocumentBuilderFactory.newDefaultInstance()
+                .newDocumentBuilder()
+                .parse(new InputSource(new StringReader(xml.body())));
+        assertThat(list.getElementsByTagName("instance").getLength()).isEqualTo(4);
+        assertThat(xml.body()).doesNotContain("<metadata ", "<metadata>2");
+        assertThat(port.json("/eureka/apps").toString()).doesNotContain("BILLING", "GONE", "none", "soon");
+    }
+
+    /** Returns metadata in which another program has written the entry of the bridge, with these further fields. */
+    private static String entry(String fields) {
+        return ",\"metadata\":{\"muster.eureka\":"
+                + new JsonPrimitive("{\"reported\":\"UP\",\"override\":\"UNKNOWN\"," + fields + "}") + "}";
+    }
+
+    @Test
+    void statusAndWeightFromTheApiOfThisRegistrySurviveTheNextRegistration() {
+        port.status("POST", APP, instance("UP", 1));
+        assertThat(changeAndRegister("{\"status\":\"draining\",\"weight\":7}")).isEqualTo("draining 7");
+        assertThat(changeAndRegister("{\"status\":\"up\"}")).isEqualTo("up 7");
+        assertThat(changeAndRegister("{\"weight\":0}")).isEqualTo("up 0");
+        assertThat(changeAndRegister("{\"weight\":100}")).isEqualTo("up 100");
+
+        port.status("POST", APP, instance("DOWN", 2));
+        assertThat(listed("status")).as("the client decides again").isEqualTo("DOWN");
+    }
+
+    /** Returns status and weight after a change and two registrations. */
+    private String changeAndRegister(String change) {
+        assertThat(port.status("PATCH", NATIVE, change)).isEqualTo(200);
+        for (int i = 0; i < 2; i++) {
+            assertThat(port.status("POST", APP, instance("UP", 1))).isEqualTo(204);
+        }
+        JsonObject registered = port.json(NATIVE).getAsJsonObject();
+        return registered.get("status").getAsString() + " " + registered.get("weight");
+    }
+
+    private static String[] as(String principal) {
+        return new String[] {"Authorization", basic(principal + "-token")};
     }
 
     private static String basic(String token) {

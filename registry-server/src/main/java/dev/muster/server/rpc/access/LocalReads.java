@@ -40,9 +40,7 @@ public final class LocalReads {
      * @throws RuntimeException with an error of the registry if a call of this client would be rejected
      */
     public String admit(LocalCaller client, AccessControl access) {
-        if (certificates.rejects(!client.certificate().isEmpty())) {
-            throw certificates.rejection();
-        }
+        checkCertificate(client);
         Caller caller = Caller.of(client, node, authenticator);
         String account = caller.account();
         Duration wait = rates.tryAdd(account);
@@ -63,5 +61,21 @@ public final class LocalReads {
         String identity = Caller.of(client, node, authenticator).identity();
         AccessGate.check(access, identity, REQUEST);
         return identity;
+    }
+
+    /**
+     * Checks that a client may send a request. Does not count it.
+     *
+     * @throws RuntimeException with an error of the registry if the credentials are not valid or lack the permission
+     */
+    public void authorize(LocalCaller client, AccessControl access, Message request) {
+        checkCertificate(client);
+        AccessGate.check(access, Caller.of(client, node, authenticator).identity(), request);
+    }
+
+    private void checkCertificate(LocalCaller client) {
+        if (certificates.rejects(!client.certificate().isEmpty())) {
+            throw certificates.rejection();
+        }
     }
 }
