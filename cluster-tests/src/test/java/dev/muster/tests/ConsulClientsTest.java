@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 final class ConsulClientsTest {
     private static final int HTTP_PORT_OFFSET = 2;
+    private static final Pattern TARGET = Pattern.compile("\"scrapeUrl\":\"http://([^/]+)/");
 
     @Test
     @Timeout(value = 100, unit = TimeUnit.SECONDS)
@@ -88,18 +90,21 @@ final class ConsulClientsTest {
 
         web.close();
         clients.forEach(client -> client.awaitForgotten("web/10.0.0.6:80"));
+        awaitTargets(vmagent, "10.0.0.5:8080");
     }
 
     private static void awaitTargets(int port, String... addresses) {
-        await("vmagent has a target for each instance")
+        await("vmagent has a target for each instance, and no other")
                 .atMost(Duration.ofSeconds(20))
                 .ignoreExceptions()
                 .untilAsserted(() -> {
                     try (InputStream targets = URI.create("http://127.0.0.1:" + port + "/api/v1/targets")
                             .toURL()
                             .openStream()) {
-                        assertThat(new String(targets.readAllBytes(), StandardCharsets.UTF_8))
-                                .contains(addresses);
+                        assertThat(TARGET.matcher(new String(targets.readAllBytes(), StandardCharsets.UTF_8))
+                                        .results()
+                                        .map(target -> target.group(1)))
+                                .containsExactlyInAnyOrder(addresses);
                     }
                 });
     }

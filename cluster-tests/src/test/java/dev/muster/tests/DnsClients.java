@@ -45,6 +45,7 @@ final class DnsClients {
     private static final int NGINX = 8081;
     private static final int HAPROXY = 8082;
     private static final int CADDY = 8083;
+    private static final Duration TIME_TO_LIVE = Duration.ofSeconds(1);
 
     private final TestCluster cluster;
     private final Path folder;
@@ -93,48 +94,57 @@ final class DnsClients {
                         """));
         buildMuslProgram();
 
-        await("the resolver answers")
-                .untilAsserted(() -> assertThat(addressesInJava()).hasSize(WEB));
-        assertEveryProgramKnowsAll(prometheus);
+        List<Program> programs = programs(prometheus);
+        programs.forEach(program -> await(program.name()).untilAsserted(program::assertKnowsAll));
 
         cluster.node(1).kill();
         long end = System.nanoTime() + Duration.ofSeconds(4).toNanos();
         while (System.nanoTime() < end) {
-            assertEveryProgramKnowsAll(prometheus);
+            for (Program program : programs) {
+                program.assertKnowsAll();
+            }
         }
+        assertThat(Files.readString(folder.resolve("haproxy.log")))
+                .as("HAProxy logs each change of a server, also between two checks")
+                .contains("is UP/READY")
+                .doesNotContain("going DOWN");
 
         cluster.nodes().stream().filter(TestNode::isUp).toList().forEach(TestNode::kill);
-        for (int second = 0; second < 3; second++) {
-            assertThat(addresses(output("getent", "ahostsv4", "web.service.muster")))
+        long expired = System.nanoTime() + TIME_TO_LIVE.toNanos();
+        boolean hasExpired;
+        do {
+            hasExpired = System.nanoTime() > expired;
+            assertThat(addressesInGlibc())
                     .as("what the resolver remembers while no node runs")
                     .hasSize(WEB);
-        }
+        } while (!hasExpired);
     }
 
-    private void assertEveryProgramKnowsAll(PrometheusServer prometheus) throws IOException {
-        assertThat(addressesInJava()).hasSize(WEB);
-        assertThat(addresses(output("getent", "ahostsv4", "web.service.muster")))
-                .as("glibc")
-                .hasSize(WEB);
-        assertThat(addresses(output(folder.resolve("musl").toString(), "web.service.muster")))
-                .as("musl")
-                .hasSize(WEB);
-        awaitAll("nginx", () -> answering(NGINX), WEB);
-        awaitAll("HAProxy", () -> answering(HAPROXY), WEB);
-        awaitAll("Caddy", () -> answering(CADDY), WEB);
-        awaitAll("HAProxy with a large service", () -> serversOfHaproxy("big"), BIG);
-        awaitAll("Prometheus", () -> Set.copyOf(prometheus.targets()), WEB + BIG);
+    private List<Program> programs(PrometheusServer prometheus) {
+        return List.of(
+                new Program("Java", DnsClients::addressesInJava, WEB),
+                new Program("glibc", DnsClients::addressesInGlibc, WEB),
+                new Program(
+                        "musl", () -> addresses(output(folder.resolve("musl").toString(), "web.service.muster")), WEB),
+                new Program("nginx", () -> answering(NGINX), WEB),
+                new Program("HAProxy", () -> answering(HAPROXY), WEB),
+                new Program("Caddy", () -> answering(CADDY), WEB),
+                new Program("HAProxy with a large service", () -> serversOfHaproxy("big"), BIG),
+                new Program("Prometheus", () -> Set.copyOf(prometheus.targets()), WEB + BIG));
     }
 
     private interface Known {
         Set<String> addresses() throws IOException;
     }
 
-    /** Each condition is true at once, except while the programs start. */
-    private static void awaitAll(String program, Known known, int count) {
-        await(program).untilAsserted(() -> assertThat(known.addresses()).hasSize(count));
+    /** A program that has to know so many instances. */
+    private record Program(String name, Known known, int instances) {
+        void assertKnowsAll() throws IOException {
+            assertThat(known.addresses()).as(name).hasSize(instances);
+        }
     }
 
+    /** Waits while the programs start. */
     private static ConditionFactory await(String what) {
         return org.awaitility.Awaitility.await(what)
                 .atMost(Duration.ofSeconds(20))
@@ -146,6 +156,10 @@ final class DnsClients {
         return Arrays.stream(InetAddress.getAllByName("web.service.muster"))
                 .map(InetAddress::getHostAddress)
                 .collect(Collectors.toSet());
+    }
+
+    private static Set<String> addressesInGlibc() throws IOException {
+        return addresses(output("getent", "ahostsv4", "web.service.muster"));
     }
 
     private static Set<String> addresses(String text) {

@@ -67,14 +67,15 @@ final class EurekaClientsTest {
         register(muster, "second", known);
         clients.forEach(client -> client.awaitKnown(known));
 
-        leader.start();
-        cluster.nodes().parallelStream().filter(other -> other != leader).forEach(TestNode::kill);
-        cluster.nodes().stream().filter(other -> other != leader).forEach(TestNode::start);
+        cluster.nodes().stream().filter(TestNode::isRunning).forEach(TestNode::kill);
+        assertThat(cluster.nodes()).noneMatch(TestNode::isRunning);
+        cluster.nodes().forEach(TestNode::start);
         cluster.awaitReady();
         register(muster, "third", known);
         awaitKnown(known, clients, prometheus);
-        assertThat(muster.lookup("boot-3").instances()).hasSize(1);
-        assertThat(muster.lookup("boot-4").instances()).hasSize(1);
+        for (String service : List.of("boot-3", "boot-4", "js-app")) {
+            assertThat(muster.lookup(service).instances()).as(service).hasSize(1);
+        }
     }
 
     private static void register(MusterClient muster, String service, List<String> known) {

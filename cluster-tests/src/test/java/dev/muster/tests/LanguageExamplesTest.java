@@ -9,7 +9,6 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples for other languages exactly as they are in the manual. Go is left out where it is not installed. */
+/** Runs the examples for other languages exactly as they are in the manual. */
 @ClusterTest
 @Tag("long")
 final class LanguageExamplesTest {
@@ -39,7 +38,7 @@ final class LanguageExamplesTest {
 
     @Test
     void theyTakeANumberAndFollowAServiceWhileANodeIsDown(TestCluster cluster) throws IOException {
-        ForeignProgram.require("python3", "node", "curl");
+        ForeignProgram.require("python3", "node", "go", "curl");
         MusterClient muster = cluster.client();
         muster.keyspaces().create(KeyspaceSpec.of("invoice"));
         muster.register(ServiceInstance.of("orders", "o1").endpoint("http", "10.0.0.5", 8080));
@@ -53,10 +52,6 @@ final class LanguageExamplesTest {
         Map<String, ForeignProgram> programs = new LinkedHashMap<>();
         for (Map.Entry<String, List<String>> entry : COMMANDS.entrySet()) {
             String language = entry.getKey();
-            if (language.equals("go") && !isInstalled("go")) {
-                System.out.println("the example for Go was not run, because Go is not installed");
-                continue;
-            }
             Path folder = Files.createDirectories(cluster.folder().resolve("example-" + language));
             List<String> program = entry.getValue();
             Files.writeString(folder.resolve(program.get(program.size() - 1)), example(language));
@@ -80,10 +75,5 @@ final class LanguageExamplesTest {
         assertThat(block.find()).as(language).isTrue();
         assertThat(block.group(1).lines()).as(language).hasSizeLessThanOrEqualTo(MAX_LINES);
         return block.group(1);
-    }
-
-    private static boolean isInstalled(String program) {
-        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 }

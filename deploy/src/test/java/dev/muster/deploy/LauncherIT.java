@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -38,6 +39,18 @@ final class LauncherIT {
                 .contains("registry-keeper", "registry-client-classes", "logback-classic")
                 .doesNotContain("registry-cli", "registry-server", "ratis-server", "slf4j-nop", "picocli");
         assertThat(jars(call("tour"))).contains("registry-deploy", "registry-client-classes");
+    }
+
+    @Test
+    void theSchemasOfBothApisAreInTheDistribution() throws IOException {
+        assertThat(Files.readString(HOME.resolve("api/openapi.json"))).contains("\"openapi\"", "\"/v1/services\"");
+        try (Stream<Path> schemas = Files.list(Path.of("../proto/src/main/proto/muster/v1"))) {
+            assertThat(schemas.toList())
+                    .isNotEmpty()
+                    .allSatisfy(
+                            schema -> assertThat(HOME.resolve("api/muster/v1").resolve(schema.getFileName()))
+                                    .hasSameBinaryContentAs(schema));
+        }
     }
 
     @Test
