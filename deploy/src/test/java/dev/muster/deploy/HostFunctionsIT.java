@@ -140,7 +140,9 @@ final class HostFunctionsIT {
                     .hasSameTextualContentAs(root.resolve("opt/muster/systemd/muster-keeper.service"));
         }
         succeeds("packaged=yes; " + CONFIGURE);
-        assertThat(root.resolve(UNIT)).as("it would hide the unit of the package").doesNotExist();
+        assertThat(root.resolve(UNIT))
+                .as("it would hide the unit of the package")
+                .doesNotExist();
     }
 
     @Test
@@ -204,7 +206,10 @@ final class HostFunctionsIT {
 
         succeeds("restore_backup 'restore 12 34'");
 
-        assertThat(Files.readAllLines(root.resolve("calls"))).singleElement().asString().contains("backup restore");
+        assertThat(Files.readAllLines(root.resolve("calls")))
+                .singleElement()
+                .asString()
+                .contains("backup restore");
         assertThat(succeeds("mark_finished; survey")).doesNotContain("unfinished");
     }
 

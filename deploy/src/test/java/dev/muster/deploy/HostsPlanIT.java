@@ -256,9 +256,8 @@ final class HostsPlanIT extends SimulatedHosts {
     void interruptedRestoreIsCompletedWithTheSameBackupOnly() throws Exception {
         Files.writeString(folder.resolve("first"), "content");
         Files.writeString(folder.resolve("second"), "another");
-        String checksum = Script.run(folder, Map.of(), "sh", "-c", "cksum <first")
-                .text()
-                .strip();
+        String checksum =
+                Script.run(folder, Map.of(), "sh", "-c", "cksum <first").text().strip();
         cluster("state listening", "data /var/lib/muster", "unfinished restore " + checksum);
 
         assertThat(hosts("up", "alpha", "beta", "gamma", "--restore", "second").text())
