@@ -54,9 +54,8 @@ public final class Restore {
         try {
             Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwx------"));
         } catch (FileSystemException notTheOwner) {
-            // A volume of Kubernetes belongs to root, and the node writes to it as a member of its group. The node
-            // accepts
-            // such a folder as it is. If the folder cannot be written, the next step fails.
+            // A volume of Kubernetes belongs to root, and the node writes to it as a member of its group.
+            // The node accepts such a folder as it is. If the folder cannot be written, the next step fails.
         }
     }
 }
