@@ -19,9 +19,6 @@ import java.util.Set;
  * @param nodes one answer or failure for each known address
  */
 record FirstSite(String clusterId, List<NodeAnswer<NodeStatus>> nodes) {
-    /** The second one is the result of a timeout, as when the network drops all packets. */
-    private static final Set<Reason> NO_ANSWER = Set.of(Reason.UNAVAILABLE, Reason.UNKNOWN_OUTCOME);
-
     /** Asks the endpoints that the user named, and the members that the backup knows. */
     static FirstSite ask(Context context, String clusterId, Optional<SiteContact> contact) {
         Settings settings = context.settings();
@@ -68,7 +65,7 @@ record FirstSite(String clusterId, List<NodeAnswer<NodeStatus>> nodes) {
                 .map(status ->
                         status.clusterId().isEmpty() || status.clusterId().equals(clusterId))
                 .orElseGet(() -> node.failure()
-                        .filter(failure -> !NO_ANSWER.contains(failure.reason()))
+                        .filter(failure -> failure.reason() != Reason.UNAVAILABLE)
                         .isPresent());
     }
 

@@ -108,7 +108,7 @@ final class StandbyCommandTest {
 
         shell.muster.cluster.elsewhere.set(
                 0,
-                NodeAnswer.failed("127.0.0.1:7440", FakeMuster.refused(Reason.UNKNOWN_OUTCOME, "no answer in time")));
+                NodeAnswer.failed("127.0.0.1:7440", FakeMuster.refused(Reason.UNAVAILABLE, "no answer in time")));
         assertThat(promote().exitCode()).isZero();
     }
 

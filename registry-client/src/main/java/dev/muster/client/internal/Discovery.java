@@ -102,7 +102,7 @@ final class Discovery {
         interval = next;
         requestPending = true;
         Futures.whenDone(
-                calls.callNode(
+                calls.readNode(
                         nodePool.connectedAddress(),
                         ClusterGrpc.getMembersMethod(),
                         MembersRequest.getDefaultInstance()),
@@ -133,7 +133,7 @@ final class Discovery {
             return;
         }
         Futures.whenDone(
-                calls.callNode(address, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
+                calls.readNode(address, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
                 (status, failure) -> loop.execute(() -> {
                     pendingChecks.remove(address);
                     // The member needs no open connection until the client selects it.

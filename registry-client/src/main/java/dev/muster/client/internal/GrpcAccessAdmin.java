@@ -63,7 +63,7 @@ final class GrpcAccessAdmin implements AccessAdmin {
     @Override
     public List<ExpectedDenial> expectedDenials() {
         return members.get().stream()
-                .map(member -> blocking.awaitRead(calls.callNode(
+                .map(member -> blocking.awaitRead(calls.readNode(
                         member.address(), AccessGrpc.getListMethod(), ListAccessRequest.getDefaultInstance())))
                 .flatMap(list -> list.getExpectedDenialsList().stream())
                 .map(denial -> new ExpectedDenial(

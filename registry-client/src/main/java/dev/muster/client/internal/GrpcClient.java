@@ -299,7 +299,7 @@ final class GrpcClient implements MusterClient {
     }
 
     private CompletableFuture<String> fetchLeader(String node) {
-        return calls.callNode(node, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+        return calls.readNode(node, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
                 .thenApply(StatusResponse::getLeaderAddress);
     }
 

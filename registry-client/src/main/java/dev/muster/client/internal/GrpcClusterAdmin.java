@@ -104,7 +104,7 @@ final class GrpcClusterAdmin implements ClusterAdmin {
     @Override
     public TakenSnapshot takeSnapshot(String endpoint) {
         Objects.requireNonNull(endpoint, "endpoint");
-        return ClusterMapper.takenSnapshot(blocking.await(calls.callNode(
+        return ClusterMapper.takenSnapshot(blocking.await(calls.writeNode(
                 endpoint, ClusterGrpc.getTakeSnapshotMethod(), TakeSnapshotRequest.getDefaultInstance())));
     }
 
@@ -120,13 +120,13 @@ final class GrpcClusterAdmin implements ClusterAdmin {
 
     private CompletableFuture<NodeStatus> statusOf(String endpoint) {
         Objects.requireNonNull(endpoint, "endpoint");
-        return calls.callNode(endpoint, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+        return calls.readNode(endpoint, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
                 .thenApply(ClusterMapper::nodeStatus);
     }
 
     private CompletableFuture<StateHash> hashOf(String endpoint) {
         Objects.requireNonNull(endpoint, "endpoint");
-        return calls.callNode(endpoint, ClusterGrpc.getStateHashMethod(), StateHashRequest.getDefaultInstance())
+        return calls.readNode(endpoint, ClusterGrpc.getStateHashMethod(), StateHashRequest.getDefaultInstance())
                 .thenApply(ClusterMapper::stateHash);
     }
 

@@ -69,8 +69,13 @@ final class UnaryCalls {
         return start(new Call<>(method, request, false, null, loop.nanoTime() + timeout.toNanos()));
     }
 
-    /** Calls the node at this address once. */
-    <Q, R> CompletableFuture<R> callNode(String address, MethodDescriptor<Q, R> method, Q request) {
+    /** Reads from the node at this address, with one attempt. */
+    <Q, R> CompletableFuture<R> readNode(String address, MethodDescriptor<Q, R> method, Q request) {
+        return start(new Call<>(method, request, true, address, loop.nanoTime() + timeout.toNanos()));
+    }
+
+    /** Writes to the node at this address, with one attempt. */
+    <Q, R> CompletableFuture<R> writeNode(String address, MethodDescriptor<Q, R> method, Q request) {
         return start(new Call<>(method, request, false, address, loop.nanoTime() + timeout.toNanos()));
     }
 
@@ -164,7 +169,7 @@ final class UnaryCalls {
 
         private Duration remainingTime() {
             Duration remaining = Duration.ofNanos(Math.max(1, deadline - loop.nanoTime()));
-            return read && attemptTimeout().compareTo(remaining) < 0 ? attemptTimeout() : remaining;
+            return read && fixedAddress == null && attemptTimeout().compareTo(remaining) < 0 ? attemptTimeout() : remaining;
         }
 
         private void attemptFailed(CallFailure failure) {

@@ -309,6 +309,19 @@ class CallsTest {
     }
 
     @Test
+    void nodeThatDoesNotAnswerForItsStatusIsUnavailable() {
+        CompletableFuture<StatusResponse> answer = new CompletableFuture<>();
+        node.status = request -> answer.join();
+
+        MusterException failure = catchThrowableOfType(
+                MusterException.class, () -> shortTimeoutClient.cluster().status(node.address()));
+        answer.complete(StatusResponse.getDefaultInstance());
+
+        assertThat(failure.reason()).isEqualTo(MusterException.Reason.UNAVAILABLE);
+        assertThat(failure.fate()).isEqualTo(Fate.NOT_APPLIED);
+    }
+
+    @Test
     void operationThatANodeDoesNotHaveIsExplainedByItsOlderRelease() {
         assertThatThrownBy(() -> client.cluster().finishUpgrade())
                 .isInstanceOfSatisfying(
