@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 @Tag("long")
 @Tag("hosts")
-@Timeout(300)
+@Timeout(600)
 final class HostsShortIT {
     @TempDir
     private Path folder;

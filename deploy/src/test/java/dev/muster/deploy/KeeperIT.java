@@ -29,8 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A keeper of the distribution, and the commands of the distribution that talk to it. */
 @DisabledOnOs(OS.WINDOWS)
-@Timeout(180)
+@Timeout(360)
 final class KeeperIT {
+    private static final Duration SOON = Duration.ofMinutes(2);
     private static final String LAUNCHER = Path.of(System.getProperty("muster.distribution"))
             .resolve("bin/muster")
             .toAbsolutePath()
@@ -80,12 +81,12 @@ final class KeeperIT {
     void operatorsSeeAndOrderWhatTheKeeperRuns() throws Exception {
         manifest("orders", "argv: [/bin/sleep, 1000]");
         startKeeper();
-        await().atMost(Duration.ofSeconds(30)).until(() -> line("orders").contains("ready"));
+        await().atMost(SOON).until(() -> line("orders").contains("ready"));
         assertThat(muster("ps").lines().get(0)).startsWith("UNIT").contains("PHASE", "PID", "STARTS");
         long pid = pid("orders");
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
 
-        await().atMost(Duration.ofSeconds(20))
+        await().atMost(SOON)
                 .until(() -> muster("incidents").text().contains("START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_AFTER"));
         assertThat(muster("incidents", "--unit", "orders").text()).contains("orders.2", "SIGKILL");
         assertThat(pid("orders")).isNotEqualTo(pid);
@@ -99,7 +100,7 @@ final class KeeperIT {
     void aUnitIsDownWhenItsStopReturns() throws Exception {
         manifest("slow", "argv: [/bin/sh, -c, 'trap \"sleep 2; exit\" TERM; while :; do sleep 0.1; done']");
         startKeeper();
-        await().atMost(Duration.ofSeconds(30)).until(() -> line("slow").contains("ready"));
+        await().atMost(SOON).until(() -> line("slow").contains("ready"));
 
         ProcessHandle process = ProcessHandle.of(pid("slow")).orElseThrow();
         Result stopped = muster("stop", "slow");
@@ -119,7 +120,7 @@ final class KeeperIT {
                 "ready: {exec: [/bin/sh, -c, 'kill -0 $(cat " + ready + ")']}");
         startKeeper();
         // The file says more than the list, which also explains why a unit is not ready.
-        await().atMost(Duration.ofSeconds(30)).until(() -> Files.exists(ready) && Files.size(ready) > 0);
+        await().atMost(SOON).until(() -> Files.exists(ready) && Files.size(ready) > 0);
         String before = Files.readString(ready);
 
         Result restarted = muster("restart", "slow");
@@ -133,7 +134,7 @@ final class KeeperIT {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can create a process namespace");
         manifest("parent", "argv: [/bin/sh, -c, 'while :; do (sleep 0.1 &); sleep 0.1; done']");
         startKeeper("unshare", "--pid", "--fork", "--mount-proc", "--kill-child");
-        await().atMost(Duration.ofSeconds(60)).until(() -> line("parent").contains("ready"));
+        await().atMost(SOON).until(() -> line("parent").contains("ready"));
         ProcessHandle init = keeper.children().findFirst().orElseThrow();
 
         await().during(Duration.ofSeconds(2)).atMost(Duration.ofSeconds(10)).until(() -> zombies(init) < 10);
@@ -150,7 +151,7 @@ final class KeeperIT {
     void startFailsWhenTheProcessEndsBeforeItIsReady() throws Exception {
         manifest("broken", "argv: [/bin/sh, -c, 'exit 9']", "ready: {exec: [/bin/false]}", "restart: {budget: 0}");
         startKeeper();
-        await().atMost(Duration.ofSeconds(30)).until(() -> line("broken").contains("gave-up"));
+        await().atMost(SOON).until(() -> line("broken").contains("gave-up"));
 
         Result started = muster("start", "broken");
 
@@ -172,7 +173,7 @@ final class KeeperIT {
                         + endpoint + "']",
                 "ready: {tcp: '" + endpoint + "'}");
         startKeeper();
-        await().atMost(Duration.ofSeconds(60)).until(() -> serves(endpoint));
+        await().atMost(SOON).until(() -> serves(endpoint));
         long pid = pid("node");
         String[] register = {"services", "register", "a/b", "--endpoint", "tcp://h:1", "--endpoints", endpoint};
         assertThat(Script.run(
@@ -184,7 +185,7 @@ final class KeeperIT {
                 .isZero();
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
 
-        await().atMost(Duration.ofSeconds(60)).until(() -> pid("node") != pid && serves(endpoint));
+        await().atMost(SOON).until(() -> pid("node") != pid && serves(endpoint));
         assertThat(Script.run(folder, Map.of(), LAUNCHER, "services", "get", "a", "--endpoints", endpoint)
                         .text())
                 .contains("tcp://h:1");

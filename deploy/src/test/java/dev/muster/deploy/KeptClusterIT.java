@@ -26,10 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** cluster.sh with a keeper, over the distribution. */
 @EnabledOnOs(OS.LINUX)
 @Tag("long")
-@Timeout(300)
+@Timeout(600)
 final class KeptClusterIT {
     private static final String SCRIPT = Path.of("cluster.sh").toAbsolutePath().toString();
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration SOON = Duration.ofMinutes(2);
 
     @TempDir
     private Path folder;

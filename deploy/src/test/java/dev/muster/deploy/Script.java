@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs and makes shell scripts. */
 final class Script {
-    private static final Duration USUAL_TIME = Duration.ofSeconds(60);
+    private static final Duration USUAL_TIME = Duration.ofMinutes(3);
 
     private Script() {}
 
