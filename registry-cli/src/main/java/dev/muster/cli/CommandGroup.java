@@ -5,29 +5,38 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * A command with everything that it starts: a process group of its own. The group ends with this object, and also if this process is
  * killed, or is paused beyond a deadline. Thread-safe.
  *
  * <p>A small shell script, the guard, sends the signals to the group, since Java can only reach single processes. Each line of its
- * input has the seconds until the deadline, and may have a signal. When its input ends, for whatever reason, or at the deadline, it
- * kills the group and waits for its end, for at most a second: the first process of a container may never collect processes that have
- * ended.
+ * input has the seconds until the deadline and the number of the group, and may have a signal. When its input ends, for whatever reason,
+ * or at the deadline, it kills the group and waits for its end, for at most a second: the first process of a container may never collect
+ * processes that have ended.
  */
 final class CommandGroup implements AutoCloseable {
     private static final String GUARD = """
             exec 2>/dev/null
-            seconds=$1
-            while read -r -t "$seconds" seconds signal; do [ -z "$signal" ] || kill -s "$signal" -- "-$0"; done
-            kill -s KILL -- "-$0"
+            seconds=$1 group=
+            while read -r -t "$seconds" seconds number signal; do
+              group=$number
+              [ -z "$signal" ] || kill -s "$signal" -- "-$group"
+            done
+            [ -n "$group" ] || exit
+            kill -s KILL -- "-$group"
             tries=0
-            while [ $tries -lt 100 ] && kill -s 0 -- "-$0"; do sleep 0.01; tries=$((tries + 1)); done
+            while [ $tries -lt 100 ] && kill -s 0 -- "-$group"; do sleep 0.01; tries=$((tries + 1)); done
+            """;
+
+    /** The group reports itself to the guard before the command runs, so the command never runs without a guard. */
+    private static final String LAUNCHER = """
+            echo "$2 $$" >"/proc/$1/fd/0" && kill -s 0 "$PPID" && shift 2 && exec -- "$@"
             """;
 
     private final Process command;
@@ -45,25 +54,38 @@ final class CommandGroup implements AutoCloseable {
     /** Starts the command, which inherits the standard streams of this process. The deadline is {@code limit} from now. */
     static CommandGroup start(List<String> command, Map<String, String> environment, Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
+        Process guard = start(inNewGroup(GUARD, List.of(secondsUntil(deadline))));
         try {
-            ProcessBuilder builder = inNewGroup(command).inheritIO();
-            builder.environment().putAll(environment);
-            Process started = builder.start();
-            // With -p, bash ignores the start-up file and the options that the environment names.
-            List<String> guard = List.of("bash", "-pc", GUARD, Long.toString(started.pid()), secondsUntil(deadline));
-            return new CommandGroup(started, inNewGroup(guard).start(), deadline);
+            List<String> arguments = new ArrayList<>(List.of(Long.toString(guard.pid()), secondsUntil(deadline)));
+            arguments.addAll(command);
+            ProcessBuilder launcher = inNewGroup(LAUNCHER, arguments).inheritIO();
+            launcher.environment().putAll(environment);
+            return new CommandGroup(start(launcher), guard, deadline);
+        } catch (RuntimeException e) {
+            guard.destroy();
+            throw e;
+        }
+    }
+
+    private static Process start(ProcessBuilder builder) {
+        try {
+            return builder.start();
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.ERROR,
-                    "the command cannot be started: " + e.getMessage() + "; see that setsid and bash are installed",
+                    "the command cannot be started: " + e.getMessage() + "; see that setsid is installed",
                     e);
         }
     }
 
-    /** A new session has a new process group, whose number is that of its first process. */
-    private static ProcessBuilder inNewGroup(List<String> command) {
-        return new ProcessBuilder(
-                Stream.concat(Stream.of("setsid"), command.stream()).toList());
+    /**
+     * A new session has a new process group, whose number is that of its first process. With {@code -p}, bash ignores the start-up
+     * file and the options that the environment names.
+     */
+    private static ProcessBuilder inNewGroup(String script, List<String> arguments) {
+        List<String> words = new ArrayList<>(List.of("setsid", "bash", "-pc", script, "muster"));
+        words.addAll(arguments);
+        return new ProcessBuilder(words);
     }
 
     /** Completes with the exit code of the command; 128 and the number of the signal if one has ended it. */
@@ -84,7 +106,7 @@ final class CommandGroup implements AutoCloseable {
 
     private void tellGuard(String signal) {
         try {
-            String line = secondsUntil(deadline) + " " + signal + "\n";
+            String line = secondsUntil(deadline) + " " + command.pid() + " " + signal + "\n";
             guard.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));
             guard.getOutputStream().flush();
         } catch (IOException guardEnded) {
