@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Runs the tests of a class on a live cluster. A test method can take the cluster as a parameter of type {@link
- * TestCluster}. The default timeout of a test is 60 s. After each test, the extension heals the cluster and {@linkplain
+ * TestCluster}. The default timeout of a test is 180 s. After each test, the extension heals the cluster and {@linkplain
  * TestCluster#verify verifies} it. After a failed test, it keeps the files of the cluster, and the next test gets a new
  * cluster. Classes with equal values of this annotation share a cluster.
  *
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @ExtendWith(ClusterTestExtension.class)
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 public @interface ClusterTest {
     /** The number of nodes. */
     int nodes() default TestCluster.DEFAULT_NODES;

@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import dev.muster.client.EventQuery;
+import dev.muster.client.EventType;
+import dev.muster.client.RegistryEvent;
 import dev.muster.client.StateHash;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.StateHashes;
@@ -78,11 +81,24 @@ final class BadRequestTest {
         term = cluster.awaitLeader().status().term();
     }
 
+    /** The nodes make changes of their own: for example, a session expires whose client gave up while it was opened. */
     @AfterEach
     void verifyStateIsUnchanged(TestCluster cluster) {
         StateHash after = StateHashes.awaitEqual(cluster);
-        assertThat(after.position()).isEqualTo(before.position());
-        assertThat(after.hash()).isEqualTo(before.hash());
+        long first = before.position().revision();
+        long last = after.position().revision();
+        if (first == last) {
+            assertThat(after.hash()).isEqualTo(before.hash());
+        } else {
+            List<RegistryEvent> events = cluster.client()
+                    .events()
+                    .list(EventQuery.all().newestFirst(true))
+                    .dropWhile(event -> event.revision() > last)
+                    .takeWhile(event -> event.revision() > first)
+                    .toList();
+            assertThat(events).extracting(RegistryEvent::type).isSubsetOf(EventType.SESSION_EXPIRED, EventType.NODE_REPORT);
+            assertThat(events.stream().map(RegistryEvent::revision).distinct()).hasSize((int) (last - first));
+        }
         assertThat(cluster.awaitLeader().status().term()).isEqualTo(term);
     }
 

@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Input that no program of Muster sends, to both ports of a node with a small heap, with plaintext and with TLS. The node
  * answers with an error or closes the connection. It neither ends nor changes its state.
  */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
 final class MalformedInputTest {

@@ -126,6 +126,10 @@ final class KeeperTest {
         long first = pid();
         kill(first);
         long second = awaitPidOtherThan(first);
+        // The keeper saves the state of the unit first. If it is killed in between, the incident ends as interrupted.
+        await("the journal has the outcome")
+                .atMost(TIMEOUT)
+                .until(() -> Files.readString(host.data().resolve("incidents.log")).contains("_AFTER"));
         keeper.kill();
         keeper = keeper(cluster);
         kill(second);
