@@ -153,6 +153,10 @@ public final class ChaosRun {
 
     /** Stops the clients, checks the history, and returns all violations. */
     public List<Violation> check(Duration leaseGrace) {
+        // A history without two holders of the lock would pass its check, too.
+        await("two clients have held the lock")
+                .atMost(PROGRESS_TIMEOUT)
+                .until(() -> history.locks().size() >= 2);
         clients.stop();
         cluster.heal();
         // Wait until the cluster has executed the writes that clients retried after the last fault.

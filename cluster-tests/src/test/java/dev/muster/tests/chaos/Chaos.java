@@ -110,9 +110,6 @@ final class Chaos {
                         run.summary(violations),
                         REPORTS.resolve(Long.toString(seed)).toAbsolutePath())
                 .isEmpty();
-        assertThat(run.history().locks())
-                .as("holders of locks that were checked")
-                .hasSizeGreaterThan(1);
     }
 
     /**
