@@ -96,7 +96,9 @@ final class BadRequestTest {
                     .dropWhile(event -> event.revision() > last)
                     .takeWhile(event -> event.revision() > first)
                     .toList();
-            assertThat(events).extracting(RegistryEvent::type).isSubsetOf(EventType.SESSION_EXPIRED, EventType.NODE_REPORT);
+            assertThat(events)
+                    .extracting(RegistryEvent::type)
+                    .isSubsetOf(EventType.SESSION_EXPIRED, EventType.NODE_REPORT);
             assertThat(events.stream().map(RegistryEvent::revision).distinct()).hasSize((int) (last - first));
         }
         assertThat(cluster.awaitLeader().status().term()).isEqualTo(term);

@@ -107,8 +107,7 @@ final class StandbyCommandTest {
         assertThat(promote().exitCode()).isEqualTo(ExitCode.REFUSED.number());
 
         shell.muster.cluster.elsewhere.set(
-                0,
-                NodeAnswer.failed("127.0.0.1:7440", FakeMuster.refused(Reason.UNAVAILABLE, "no answer in time")));
+                0, NodeAnswer.failed("127.0.0.1:7440", FakeMuster.refused(Reason.UNAVAILABLE, "no answer in time")));
         assertThat(promote().exitCode()).isZero();
     }
 

@@ -129,7 +129,8 @@ final class KeeperTest {
         // The keeper saves the state of the unit first. If it is killed in between, the incident ends as interrupted.
         await("the journal has the outcome")
                 .atMost(TIMEOUT)
-                .until(() -> Files.readString(host.data().resolve("incidents.log")).contains("_AFTER"));
+                .until(() ->
+                        Files.readString(host.data().resolve("incidents.log")).contains("_AFTER"));
         keeper.kill();
         keeper = keeper(cluster);
         kill(second);

@@ -169,7 +169,9 @@ final class UnaryCalls {
 
         private Duration remainingTime() {
             Duration remaining = Duration.ofNanos(Math.max(1, deadline - loop.nanoTime()));
-            return read && fixedAddress == null && attemptTimeout().compareTo(remaining) < 0 ? attemptTimeout() : remaining;
+            return read && fixedAddress == null && attemptTimeout().compareTo(remaining) < 0
+                    ? attemptTimeout()
+                    : remaining;
         }
 
         private void attemptFailed(CallFailure failure) {
