@@ -25,9 +25,6 @@ import java.util.function.Supplier;
  * an event pair. Not thread-safe.
  */
 final class Drill {
-    /** The timeout of each step. */
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
-
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration MESSAGE_INTERVAL = Duration.ofSeconds(5);
     private static final int MIN_WRITES = 100;
@@ -36,11 +33,18 @@ final class Drill {
     private final Context context;
     private final MusterClient client;
     private final String name;
+    private final Duration stepTimeout;
 
-    Drill(Context context, MusterClient client, String name) {
+    Drill(Context context, MusterClient client, String name, Duration stepTimeout) {
         this.context = context;
         this.client = client;
         this.name = name;
+        this.stepTimeout = stepTimeout;
+    }
+
+    /** Returns how long the drill waits for each of its steps. */
+    Duration stepTimeout() {
+        return stepTimeout;
     }
 
     /** Injects a fault into a node. Returns a condition that becomes true when the fault is over. */
@@ -67,9 +71,9 @@ final class Drill {
                         recovered ? Optional.of(Duration.ofNanos(System.nanoTime() - injected)) : Optional.empty();
                 long enough = load.acknowledged() + MIN_WRITES;
                 await("writes are acknowledged", () -> load.acknowledged() >= enough);
-                if (!load.stop(TIMEOUT)) {
+                if (!load.stop(stepTimeout)) {
                     throw new CliException(
-                            ExitCode.ERROR, "writes are not answered after " + TIMEOUT.toSeconds() + " s");
+                            ExitCode.ERROR, "writes are not answered after " + stepTimeout.toSeconds() + " s");
                 }
                 return new Result(
                         name,
@@ -113,8 +117,9 @@ final class Drill {
         }
         if (result.recovery().isEmpty()) {
             context.output()
-                    .talk(node + " does not serve after " + TIMEOUT.toSeconds()
-                            + " s: start it, and let a keeper or systemd restart it in the future");
+                    .talk(node + " does not serve after " + stepTimeout.toSeconds()
+                            + " s. If it is still starting, allow more time with --wait. Otherwise start it, and "
+                            + "let a keeper or systemd restart it in the future");
             return ExitCode.NOT_HEALTHY;
         }
         return ExitCode.OK;
@@ -208,10 +213,10 @@ final class Drill {
     /**
      * Waits until the condition is true, and prints a message at intervals.
      *
-     * @return whether the condition became true within {@link #TIMEOUT}
+     * @return whether the condition became true within the timeout of a step
      */
     boolean tryAwait(String what, BooleanSupplier condition) {
-        Deadline end = context.deadline(TIMEOUT);
+        Deadline end = context.deadline(stepTimeout);
         Deadline nextMessage = context.deadline(MESSAGE_INTERVAL);
         while (!condition.getAsBoolean()) {
             if (end.isExpired()) {

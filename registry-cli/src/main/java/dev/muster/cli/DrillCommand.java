@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
 
 /** {@code muster drill}: injects a fault into the cluster and checks that no acknowledged write is lost. */
 @Command(
@@ -19,7 +20,7 @@ import picocli.CommandLine.Option;
             "The target is the leader. If the leader runs on another host, a node of this host "
                     + "becomes the leader first.",
             "Exits with 1 if a write was lost or a number was issued twice, and with 5 if the node "
-                    + "does not serve again within a minute."
+                    + "does not serve again in time."
         })
 final class DrillCommand {
     private static final String HOME_PROPERTY = "muster.home";
@@ -28,7 +29,17 @@ final class DrillCommand {
     /** The instances of the load must not expire during the drill. */
     private static final Duration SESSION_TTL = Duration.ofMinutes(2);
 
+    private static final Duration MIN_WAIT = Duration.ofSeconds(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(10);
+
     private final Context context;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            scope = ScopeType.INHERIT,
+            description = "How long to wait for each step, such as the restart of the node, 1s to 10m. Default: 1m")
+    private Duration stepTimeout = Duration.ofMinutes(1);
 
     DrillCommand(Context context) {
         this.context = context;
@@ -78,18 +89,20 @@ final class DrillCommand {
         if (home == null) {
             throw new CliException(ExitCode.ERROR, "restore starts a node (expected: run by bin/muster)");
         }
+        checkStepTimeout();
         return context.withClient(
                         SESSION_TTL,
                         client -> new RestoreDrill(
                                         context,
                                         client,
-                                        new Drill(context, client, "restore"),
+                                        new Drill(context, client, "restore", stepTimeout),
                                         Path.of(home, "bin", "muster"))
                                 .run())
                 .number();
     }
 
     private int fault(String name, String effect, boolean yes, Drill.Fault fault) {
+        checkStepTimeout();
         Consumer<LocalNode> announce = node -> {
             String sentence =
                     node.member().node() + " (process " + node.process().pid() + ") " + effect;
@@ -98,7 +111,14 @@ final class DrillCommand {
             }
             context.output().talk(sentence);
         };
-        return context.withClient(SESSION_TTL, client -> new Drill(context, client, name).run(fault, announce))
+        return context.withClient(SESSION_TTL, client -> new Drill(context, client, name, stepTimeout).run(fault, announce))
                 .number();
+    }
+
+    private void checkStepTimeout() {
+        if (stepTimeout.compareTo(MIN_WAIT) < 0 || stepTimeout.compareTo(MAX_WAIT) > 0) {
+            throw new CliException(
+                    ExitCode.INVALID, "--wait: " + Durations.human(stepTimeout) + " (expected: 1s to 10m)");
+        }
     }
 }

@@ -119,7 +119,7 @@ final class RestoreDrill {
 
     private static void kill(Process node) {
         try {
-            node.destroyForcibly().waitFor(Drill.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            node.destroyForcibly().waitFor(drill.stepTimeout().toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

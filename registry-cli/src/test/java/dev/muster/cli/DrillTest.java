@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -137,7 +138,23 @@ final class DrillTest {
                 .contains("--for: 31s (expected: 100ms to 30s)");
     }
 
+    @Test
+    void timeoutOfTheStepsIsBounded() {
+        assertThat(shell.run("drill", "restart", "--wait", "11m").talk()).contains("(expected: 1s to 10m)");
+        assertThat(shell.run("drill", "--wait", "0s", "restart").talk()).contains("(expected: 1s to 10m)");
+    }
+
+    @Test
+    void nodeThatDoesNotReturnInTimeIsReported() {
+        Drill.Fault fault = node -> {
+            muster.cluster.status.set(0, status("a", node.member().address(), false));
+            return () -> true;
+        };
+        Drill drill = new Drill(context, muster, "nothing", Duration.ofSeconds(3));
+        assertThat(drill.run(fault, node -> {})).isEqualTo(ExitCode.NOT_HEALTHY);
+    }
+
     private ExitCode drill() {
-        return new Drill(context, muster, "nothing").run(node -> () -> true, node -> {});
+        return new Drill(context, muster, "nothing", Duration.ofMinutes(1)).run(node -> () -> true, node -> {});
     }
 }
