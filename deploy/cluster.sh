@@ -32,7 +32,7 @@ fail() { say "$@"; exit "${code:-1}"; }
 
 here=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")
 muster=$here/muster
-dir=$here/target/cluster nodes='' base_port='' kept='' secure='' timeout_seconds=60
+dir=$here/target/cluster nodes='' base_port='' kept='' secure='' timeout_seconds=150
 
 port() { echo $((base_port + 10 * ($1 - 1))); }
 endpoint() { echo "127.0.0.1:$(port "$1")"; }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** cluster.sh with a keeper, over the distribution. */
 @EnabledOnOs(OS.LINUX)
 @Tag("long")
-@Timeout(600)
+@Timeout(900)
 final class KeptClusterIT {
     private static final String SCRIPT = Path.of("cluster.sh").toAbsolutePath().toString();
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -74,9 +74,8 @@ final class KeptClusterIT {
                 List.of("restart", "--yes"),
                 List.of("restore"))) {
             List<Long> before = pids();
-            Result result = muster(port, Stream.concat(Stream.of("drill"), drill.stream()));
-            System.out.println(result.text());
-            assertThat(result.code()).as(result.text()).isZero();
+            Result result = muster(port, Stream.concat(Stream.of("drill", "--wait", "3m"), drill.stream()));
+            assertThat(result.code()).as(() -> result.text() + logs()).isZero();
             assertThat(result.text()).contains("\"lost\": 0", "\"duplicates\": 0");
             if (!drill.contains("restore")) {
                 // What was frozen serves again before its keeper replaces it, and a drill begins only when all serve.
@@ -101,7 +100,7 @@ final class KeptClusterIT {
                         Stream.of("--endpoints", endpoints, "--write-out", "json"))
                 .flatMap(words -> words)
                 .toArray(String[]::new);
-        return Script.run(folder, Map.of(), command);
+        return Script.run(Duration.ofMinutes(5), folder, Map.of(), command);
     }
 
     private Result cluster(String... arguments) throws IOException, InterruptedException {
@@ -124,6 +123,16 @@ final class KeptClusterIT {
             return socket.isBound();
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /** Returns the last lines that the keeper and the nodes have logged. */
+    private String logs() {
+        try {
+            return Script.run(folder, Map.of(), "tail", "-n", "15", "keeper/keeper.log", "n1/log", "n2/log", "n3/log")
+                    .text();
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 
