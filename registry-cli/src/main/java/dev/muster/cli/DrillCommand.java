@@ -111,7 +111,8 @@ final class DrillCommand {
             }
             context.output().talk(sentence);
         };
-        return context.withClient(SESSION_TTL, client -> new Drill(context, client, name, stepTimeout).run(fault, announce))
+        return context.withClient(
+                        SESSION_TTL, client -> new Drill(context, client, name, stepTimeout).run(fault, announce))
                 .number();
     }
 

@@ -117,7 +117,7 @@ final class RestoreDrill {
         }
     }
 
-    private static void kill(Process node) {
+    private void kill(Process node) {
         try {
             node.destroyForcibly().waitFor(drill.stepTimeout().toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
