@@ -3,12 +3,12 @@ package dev.muster.keeper;
 
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceView;
-import dev.muster.keeper.archive.ArchiveBounds;
-import dev.muster.keeper.archive.IncidentArchive;
 import dev.muster.keeper.control.ControlSocket;
-import dev.muster.keeper.journal.Incident;
-import dev.muster.keeper.journal.IncidentUploader;
-import dev.muster.keeper.journal.Journal;
+import dev.muster.keeper.incident.ArchiveBounds;
+import dev.muster.keeper.incident.Incident;
+import dev.muster.keeper.incident.IncidentArchive;
+import dev.muster.keeper.incident.IncidentUploader;
+import dev.muster.keeper.incident.Journal;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.memory.Replacement.EventType;

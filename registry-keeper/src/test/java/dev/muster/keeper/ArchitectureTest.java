@@ -62,12 +62,11 @@ final class ArchitectureTest {
             .should()
             .haveModifier(JavaModifier.FINAL);
 
-    /** The package {@code keeper} composes a keeper, and {@code unit} the supervision of one unit. */
+    /** The package {@code keeper} composes a keeper. */
     @ArchTest
     static void otherPackagesUseFewOthers(JavaClasses all) {
         JavaPackage root = all.getPackage("dev.muster.keeper");
         assertThat(root.getSubpackagesInTree())
-                .filteredOn(each -> !each.getRelativeName().equals("unit"))
                 .isNotEmpty()
                 .allSatisfy(each -> assertThat(each.getPackageDependenciesFromThisPackage())
                         .as(each.getName())

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper.archive;
+package dev.muster.keeper.incident;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper.journal;
+package dev.muster.keeper.incident;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The journal of incidents on the keeper's disk, and its upload to the registry's event log. Start here: {@link
- * dev.muster.keeper.journal.Journal}.
+ * The records of incidents: their journal, its upload to the registry, and the archive of their diagnostic bundles. Start
+ * with {@link dev.muster.keeper.incident.Journal}.
  */
 @NullMarked
-package dev.muster.keeper.journal;
+package dev.muster.keeper.incident;
 
 import org.jspecify.annotations.NullMarked;

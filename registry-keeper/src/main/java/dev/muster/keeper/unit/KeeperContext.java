@@ -2,9 +2,9 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.client.ServiceView;
-import dev.muster.keeper.archive.IncidentArchive;
-import dev.muster.keeper.journal.Incident;
-import dev.muster.keeper.journal.Journal;
+import dev.muster.keeper.incident.Incident;
+import dev.muster.keeper.incident.IncidentArchive;
+import dev.muster.keeper.incident.Journal;
 import dev.muster.keeper.memory.Replacement.EventType;
 import dev.muster.keeper.probe.Prober;
 import dev.muster.keeper.process.Launcher;

@@ -5,7 +5,7 @@ import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
-import dev.muster.keeper.journal.Incident;
+import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifest.Address;
 import dev.muster.keeper.manifest.Manifest.Listing;

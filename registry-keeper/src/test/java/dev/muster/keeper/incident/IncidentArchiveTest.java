@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper.archive;
+package dev.muster.keeper.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.groups.Tuple.tuple;
 
-import dev.muster.keeper.archive.IncidentArchive.Draft;
+import dev.muster.keeper.incident.IncidentArchive.Draft;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

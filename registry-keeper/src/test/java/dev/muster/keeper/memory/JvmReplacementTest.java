@@ -4,12 +4,12 @@ package dev.muster.keeper.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.keeper.archive.ArchiveBounds;
-import dev.muster.keeper.archive.ArchivedIncident;
-import dev.muster.keeper.archive.IncidentArchive;
 import dev.muster.keeper.diagnostics.DiagnosedProcess;
 import dev.muster.keeper.diagnostics.Diagnostics;
 import dev.muster.keeper.diagnostics.Part;
+import dev.muster.keeper.incident.ArchiveBounds;
+import dev.muster.keeper.incident.ArchivedIncident;
+import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.memory.MemoryGrowth.Grown;
 import dev.muster.keeper.memory.Replacement.Action;
 import dev.muster.keeper.memory.Replacement.Event;
