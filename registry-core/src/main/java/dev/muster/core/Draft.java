@@ -12,7 +12,7 @@ import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.lease.Leases;
 import dev.muster.core.name.InstanceName;
-import dev.muster.core.request.KeyedResults;
+import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Session;
 import dev.muster.core.session.Sessions;
 import dev.muster.core.wire.WireWriter;
@@ -57,6 +57,8 @@ final class Draft {
     private RegistryState.Builder next;
     private Settings settings;
     private Sessions admittedSessions;
+    private @Nullable Sessions searchedSessions;
+    private @Nullable Session session;
     private long clockMillis;
     private boolean clockJumped;
     private int removals;
@@ -123,7 +125,11 @@ final class Draft {
     /** The session of the command with the changes so far; null if there is none. */
     @Nullable
     Session session() {
-        return sessions.get(command.getSession());
+        if (searchedSessions != sessions) {
+            searchedSessions = sessions;
+            session = sessions.get(command.getSession());
+        }
+        return session;
     }
 
     /**
@@ -148,9 +154,11 @@ final class Draft {
     }
 
     /** Replaces the session for {@link SessionGate}. This change remains after {@link #rollback}. */
-    void updateSession(Session session) {
-        sessions = sessions.with(session);
-        admittedSessions = sessions;
+    void updateSession(Session updated) {
+        if (updated != session()) {
+            sessions = sessions.with(updated);
+            admittedSessions = sessions;
+        }
     }
 
     /** Discards all changes of the operation. */
@@ -327,11 +335,11 @@ final class Draft {
                     .setActor(stamp.getNode());
             Collections.rotate(events, 1);
         }
-        List<EventRecord> numbered = new ArrayList<>(events.size());
-        for (EventDraft event : events) {
-            long sequence = base.events().lastSequence() + numbered.size() + 1;
-            numbered.add(event.toRecord(sequence, nextRevision(), clockMillis, writer));
+        EventRecord[] numbered = new EventRecord[events.size()];
+        for (int i = 0; i < numbered.length; i++) {
+            long sequence = base.events().lastSequence() + i + 1;
+            numbered[i] = events.get(i).toRecord(sequence, nextRevision(), clockMillis, writer);
         }
-        return Collections.unmodifiableList(numbered);
+        return List.of(numbered);
     }
 }

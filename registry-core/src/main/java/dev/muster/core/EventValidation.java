@@ -23,7 +23,7 @@ public final class EventValidation {
         TextRules.checkName("kind", request.getKind(), Limits.MAX_SHORT_NAME_CHARS);
         TextRules.checkText("text", request.getText(), Limits.MAX_EVENT_TEXT_CHARS);
         if (request.hasKey()) {
-            rules.key("key", request.getKey());
+            rules.key(request.getKey());
         }
         if (request.hasPair()) {
             pair(request.getPair());

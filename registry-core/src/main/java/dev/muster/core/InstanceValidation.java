@@ -20,9 +20,9 @@ final class InstanceValidation {
 
     void instance(InstanceValues instance) {
         rules.rejectUnknownField(instance.unknownField(), "instance");
-        rules.rejectUnknownField(instance.key().unknownField(), "instance.key");
+        rules.rejectUnknownField(instance.key().unknownField(), KeyFields.OF_INSTANCE.key());
         rules.key(
-                "instance.key",
+                KeyFields.OF_INSTANCE,
                 instance.key().namespace(),
                 instance.key().service(),
                 instance.key().id());

@@ -8,7 +8,7 @@ import dev.muster.core.event.OpenPairs;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.lease.Leases;
-import dev.muster.core.request.KeyedResults;
+import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Sessions;
 import dev.muster.internal.v1.Settings;
 import dev.muster.v1.Header;

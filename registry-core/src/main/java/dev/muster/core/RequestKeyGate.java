@@ -2,7 +2,7 @@
 package dev.muster.core;
 
 import dev.muster.core.hash.Fingerprint;
-import dev.muster.core.request.KeyedResult;
+import dev.muster.core.session.KeyedResult;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.Reason;
 import org.jspecify.annotations.Nullable;

@@ -120,12 +120,12 @@ public final class Validation {
 
     public void deregister(DeregisterRequest request) {
         rejectUnknownFields(request, "deregister");
-        key("key", request.getKey());
+        key(request.getKey());
     }
 
     public void update(UpdateRequest request) {
         rejectUnknownFields(request, "update");
-        key("key", request.getKey());
+        key(request.getKey());
         if (request.hasStatus()) {
             InstanceValidation.status("status", request.getStatus(), false);
         }
@@ -424,17 +424,17 @@ public final class Validation {
         }
     }
 
-    void key(String field, InstanceKey key) {
-        rejectUnknownFields(key, field);
-        key(field, key.getNamespace(), key.getService(), key.getId());
+    void key(InstanceKey key) {
+        rejectUnknownFields(key, KeyFields.OF_REQUEST.key());
+        key(KeyFields.OF_REQUEST, key.getNamespace(), key.getService(), key.getId());
     }
 
-    void key(String field, String namespace, String service, String id) {
+    void key(KeyFields fields, String namespace, String service, String id) {
         if (!namespace.isEmpty()) {
-            TextRules.checkName(field + ".namespace", namespace, Limits.MAX_NAME_CHARS);
+            TextRules.checkName(fields.namespace(), namespace, Limits.MAX_NAME_CHARS);
         }
-        serviceName(field + ".service", service);
-        instanceId(field + ".id", id);
+        serviceName(fields.service(), service);
+        instanceId(fields.id(), id);
     }
 
     void serviceName(String field, String name) {

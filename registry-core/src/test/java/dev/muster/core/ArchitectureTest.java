@@ -26,6 +26,7 @@ import java.util.List;
  */
 @AnalyzeClasses(packages = "dev.muster.core", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
+    private static final int MAX_USED_PACKAGES = 8;
     private static final List<String> SIBLINGS = List.of("catalog", "lease", "session", "event", "keyspace");
     private static final List<String> FORMATS = List.of("log", "snapshot");
     private static final List<String> LEAVES = List.of("collect", "hash", "name");
@@ -134,6 +135,18 @@ final class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(inCore(SIBLINGS))
                 .check(classes);
+    }
+
+    /** The package {@code core} composes the state from its parts. */
+    @ArchTest
+    static void otherPackagesUseFewSiblings(JavaClasses classes) {
+        JavaPackage root = classes.getPackage("dev.muster.core");
+        assertThat(root.getSubpackagesInTree())
+                .isNotEmpty()
+                .allSatisfy(each -> assertThat(each.getPackageDependenciesFromThisPackage())
+                        .as(each.getName())
+                        .filteredOn(root.getSubpackagesInTree()::contains)
+                        .hasSizeLessThanOrEqualTo(MAX_USED_PACKAGES));
     }
 
     @ArchTest

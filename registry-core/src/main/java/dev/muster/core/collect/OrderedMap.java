@@ -39,7 +39,6 @@ public final class OrderedMap<K extends Comparable<K>, V> {
     /** All entries, but that of {@link #lastKey} may be missing or have an older value. */
     private final @Nullable Node<K, V> tree;
 
-    private final int size;
     /** The key that was put last; null if the tree is complete. */
     private final @Nullable K lastKey;
 
@@ -47,19 +46,20 @@ public final class OrderedMap<K extends Comparable<K>, V> {
     /** All entries; null until they are needed. Several threads may build this tree, with the same entries. */
     private @Nullable Node<K, V> completeTree;
 
+    /** The number of entries; 0 until it is needed. Several threads may compute it, with the same result. */
+    private int size;
+
     private OrderedMap(ToLongFunction<K> rank, @Nullable Node<K, V> completeTree) {
         this.rank = rank;
         this.tree = completeTree;
-        this.size = size(completeTree);
         this.lastKey = null;
         this.lastValue = null;
         this.completeTree = completeTree;
     }
 
-    private OrderedMap(ToLongFunction<K> rank, @Nullable Node<K, V> tree, int size, K lastKey, V lastValue) {
+    private OrderedMap(ToLongFunction<K> rank, @Nullable Node<K, V> tree, K lastKey, V lastValue) {
         this.rank = rank;
         this.tree = tree;
-        this.size = size;
         this.lastKey = lastKey;
         this.lastValue = lastValue;
     }
@@ -110,17 +110,24 @@ public final class OrderedMap<K extends Comparable<K>, V> {
     }
 
     public int size() {
-        return size;
+        int known = size;
+        if (known == 0) {
+            known = size(tree) + (lastKey != null && search(lastKey) == null ? 1 : 0);
+            size = known;
+        }
+        return known;
     }
 
     public boolean isEmpty() {
-        return size == 0;
+        return tree == null && lastKey == null;
     }
 
     public @Nullable V get(K key) {
-        if (key.equals(lastKey)) {
-            return lastValue;
-        }
+        return key.equals(lastKey) ? lastValue : search(key);
+    }
+
+    /** Returns the value in the tree, which lacks the entry that was put last. */
+    private @Nullable V search(K key) {
         long keyRank = rank.applyAsLong(key);
         Node<K, V> node = tree;
         while (node != null) {
@@ -152,7 +159,7 @@ public final class OrderedMap<K extends Comparable<K>, V> {
     /** Returns a map with this entry. It replaces the key and the value of an equal key. */
     public OrderedMap<K, V> put(K key, V value) {
         Node<K, V> others = key.equals(lastKey) ? tree : root();
-        return new OrderedMap<>(rank, others, contains(key) ? size : size + 1, key, value);
+        return new OrderedMap<>(rank, others, key, value);
     }
 
     /** Returns a map without the key, or this map if it does not contain the key. */

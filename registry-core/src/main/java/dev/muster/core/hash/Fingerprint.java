@@ -72,6 +72,11 @@ public final class Fingerprint {
         return add(add(add(add(add(add(6, first), second), third), fourth), fifth), sixth);
     }
 
+    /** Equals {@link #mix(long...)}, but needs no array. */
+    public static long mix(long first, long second, long third, long fourth, long fifth, long sixth, long seventh) {
+        return add(add(add(add(add(add(add(7, first), second), third), fourth), fifth), sixth), seventh);
+    }
+
     private static long add(long mixed, long number) {
         return scramble(mixed * MULTIPLIER + scramble(number + INCREMENT));
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.core.request;
+package dev.muster.core.session;
 
 import com.google.protobuf.ByteString;
 import dev.muster.core.hash.Fingerprint;

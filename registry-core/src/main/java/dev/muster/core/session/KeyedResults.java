@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.core.request;
+package dev.muster.core.session;
 
 import dev.muster.core.Limits;
 import dev.muster.core.collect.OrderedMap;

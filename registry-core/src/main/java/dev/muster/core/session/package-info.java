@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sessions, which store the results of writes so that a repeated write is executed once. Start with
+ * The stored results of writes, so that a repeated write is executed once: those of sessions, and those of single writes
+ * with a key. Start with
  * {@link dev.muster.core.session.Sessions}.
  */
 @NullMarked

@@ -13,7 +13,7 @@ import dev.muster.core.keyspace.Keyspace;
 import dev.muster.core.lease.EndedLease;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.name.InstanceName;
-import dev.muster.core.request.KeyedResult;
+import dev.muster.core.session.KeyedResult;
 import dev.muster.core.session.Session;
 import dev.muster.core.session.Session.StoredOutcome;
 import dev.muster.core.snapshot.SnapshotCodec.Position;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WireWriter {
     private static final int INITIAL_BYTES = 1_024;
+    private static final char MAX_ASCII = 0x7f;
     private static final int VARINT = 0;
     private static final int FIXED64 = 1;
     private static final int BYTES = 2;
@@ -67,9 +68,25 @@ public final class WireWriter {
     public void text(int field, String value) {
         if (!value.isEmpty()) {
             int before = size();
-            bytes(value.getBytes(StandardCharsets.UTF_8));
+            if (!writeAscii(value)) {
+                bytes(value.getBytes(StandardCharsets.UTF_8));
+            }
             endMessage(field, before);
         }
+    }
+
+    /** Writes the text without a temporary array. Writes nothing and returns false if it is not ASCII. */
+    private boolean writeAscii(String value) {
+        reserve(value.length());
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if (c > MAX_ASCII) {
+                start += value.length();
+                return false;
+            }
+            buffer[start + i] = (byte) c;
+        }
+        return true;
     }
 
     /** Writes a nested message; null means none. */
