@@ -35,6 +35,7 @@ final class LiveTimeouts implements DivisionProperties {
             Field field = group.getClass().getDeclaredField(FIELD);
             field.setAccessible(true);
             field.set(group, new LiveTimeouts(group.properties(), timeouts));
+            PauseTolerance.install(group.getRaftServer(), timeouts);
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn("elections keep the configured timeouts, which are too short on this machine: {}", e.toString());
         }

@@ -2,11 +2,15 @@
 package dev.muster.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +32,26 @@ final class LiveTimeoutsTest {
 
             assertThat(division.properties().minRpcTimeoutMs()).isEqualTo(1200);
             assertThat(division.properties().maxRpcTimeoutMs()).isEqualTo(2400);
+        }
+    }
+
+    @Test
+    void leaderStepsDownOnlyAfterAPauseBeyondTheLongerTimeout(@TempDir Path folder) throws Exception {
+        ElectionTimeouts timeouts = new ElectionTimeouts(Duration.ofMillis(300), Duration.ofMillis(600), () -> nanos);
+        try (RaftGroupFixture group = new RaftGroupFixture(folder, 1, RaftGroupFixture.options())) {
+            RaftServer.Division division = group.replica(group.awaitLeader()).division();
+            DivisionInfo node = division.getInfo();
+            long term = node.getCurrentTerm();
+            for (int election = 1; !timeouts.areLonger(); election++) {
+                timeouts.check(election, 0, 0);
+            }
+            LiveTimeouts.install(division, timeouts);
+
+            PauseTolerance.handler(division.getRaftServer()).accept(TimeDuration.valueOf(2, TimeUnit.SECONDS));
+            await().during(Duration.ofMillis(500)).until(() -> node.isLeader() && node.getCurrentTerm() == term);
+
+            PauseTolerance.handler(division.getRaftServer()).accept(TimeDuration.valueOf(3, TimeUnit.SECONDS));
+            await().until(() -> !node.isLeader() || node.getCurrentTerm() > term);
         }
     }
 }
