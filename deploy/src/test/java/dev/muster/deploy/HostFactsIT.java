@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,10 +30,7 @@ final class HostFactsIT {
 
     @Test
     void nodeListensAtThePortThatItHasInPeers() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.reserve();
         configure(port);
         assertThat(state()).isEqualTo("none");
 

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.muster.deploy.Script.Result;
 import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -53,9 +52,7 @@ final class HostFilesIT {
             Files.createDirectories(host.resolve(folder));
         }
         Files.createDirectory(host.resolve("var/lib/muster-nginx"));
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        port = FreePorts.reserve();
     }
 
     @AfterEach

@@ -7,8 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.deploy.Script.Result;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,7 +39,7 @@ final class KeeperBackupIT {
 
     @Test
     void theKeeperSavesBackupsAndTheirProblemsAreVisible() throws Exception {
-        int port = freePort();
+        int port = FreePorts.reserve();
         muster(Map.of(), "tls", "init", "--nodes", "n1=127.0.0.1");
         muster(Map.of(), "tls", "add", "keeper");
         Process node = startNode(port);
@@ -193,27 +191,6 @@ final class KeeperBackupIT {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.startsWith("muster-"))
                     .toList();
-        }
-    }
-
-    /**
-     * Returns the first of four ports that are probably free. They are below those that the kernel gives away, and differ from
-     * those of the tests that run at the same time.
-     */
-    private static int freePort() throws IOException {
-        for (int port = 23_000; port < 24_000; port += 10) {
-            if (isFree(port) && isFree(port + 1) && isFree(port + 2) && isFree(port + 3)) {
-                return port;
-            }
-        }
-        throw new IOException("no free port from 23000 to 24000");
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException inUse) {
-            return false;
         }
     }
 }

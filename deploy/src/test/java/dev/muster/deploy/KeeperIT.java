@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.muster.deploy.Script.Result;
 import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -162,10 +161,7 @@ final class KeeperIT {
     @Test
     @Tag("long")
     void killedNodeOfTheRegistryServesAgainWithoutAHuman() throws Exception {
-        String endpoint;
-        try (ServerSocket free = new ServerSocket(0)) {
-            endpoint = "127.0.0.1:" + free.getLocalPort();
-        }
+        String endpoint = "127.0.0.1:" + FreePorts.reserve();
         manifest(
                 "node",
                 "kind: technical",

@@ -6,14 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +41,7 @@ final class KeptClusterIT {
     @Test
     @Tag("brief")
     void nodeThatIsKilledIsPutBackAndOneThatIsStoppedIsNotUntilItIsStarted() throws Exception {
-        assertThat(cluster("up", "--kept", "--base-port", Integer.toString(freePorts()))
+        assertThat(cluster("up", "--kept", "--base-port", Integer.toString(FreePorts.reserve()))
                         .text())
                 .contains("3 nodes serve at");
         long first = pid(1);
@@ -64,7 +61,7 @@ final class KeptClusterIT {
 
     @Test
     void drillsLoseNothingAndTheKeeperPutsTheLeaderBack() throws Exception {
-        int port = freePorts();
+        int port = FreePorts.reserve();
         assertThat(cluster("up", "--kept", "--base-port", Integer.toString(port))
                         .code())
                 .isZero();
@@ -108,22 +105,6 @@ final class KeptClusterIT {
                 .flatMap(words -> words)
                 .toArray(String[]::new);
         return Script.run(folder, Map.of(), command);
-    }
-
-    /** The first of three client ports, ten apart, that are free with those after them. */
-    private static int freePorts() {
-        return IntStream.iterate(21_000, port -> port < 22_000, port -> port + 30)
-                .filter(port -> IntStream.range(0, 24).allMatch(each -> isFree(port + each)))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     /** Returns the last lines that the keeper and the nodes have logged. */

@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +39,7 @@ final class TourIT {
 
     @BeforeEach
     void startNode() throws Exception {
-        endpoint = "127.0.0.1:" + freePort();
+        endpoint = "127.0.0.1:" + FreePorts.reserve();
         Path data = folder.resolve("data");
         start("node", "server", "--node=n1", "--data=" + data, "--listen=" + endpoint, "--peers=n1=" + endpoint);
         await("the node serves, see " + folder.resolve("node.log"))
@@ -101,11 +99,5 @@ final class TourIT {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve(name + ".log").toFile())
                 .start());
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -16,8 +16,6 @@ import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
 import dev.muster.v1.RegisterRequest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -87,9 +85,7 @@ final class RaftGroupFixture implements AutoCloseable {
     }
 
     private static Peer peer(DataFolder folder) throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return peer(folder, "127.0.0.1:" + socket.getLocalPort());
-        }
+        return peer(folder, "127.0.0.1:" + PeerPorts.next());
     }
 
     private static Peer peer(DataFolder folder, String raftAddress) {
