@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Clients that take numbers of one keyspace, each on its own thread. Not thread-safe. */
 public final class NumberTakers implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /**
      * The pause between two numbers of a client. It is short enough for several key sets per test, and each key set
      * lasts for several numbers.

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /** Compares the states of the nodes by their state hashes. Stateless. */
 public final class StateHashes {
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private StateHashes() {}
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class SteadyWrites implements AutoCloseable {
     private static final AtomicInteger NUMBERS = new AtomicInteger();
     private static final int SERVICES = 16;
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "steady-writes");

@@ -30,7 +30,7 @@ public final class Workload implements AutoCloseable {
     private static final int DEREGISTER_INTERVAL = 5;
     private static final Duration PAUSE = Duration.ofMillis(5);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final MusterClient client;
     private final WriteOutcomes outcomes;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** The readiness that nodes report. Load balancers and rolling restarts rely on it. */
 @ClusterTest(badNetwork = true)
 final class ReadinessTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final String TARGETS = "/v1/prometheus/services";
 

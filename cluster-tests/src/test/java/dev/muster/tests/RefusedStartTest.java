@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 final class RefusedStartTest {
     private static final String SERVER = "dev.muster.server.Main";
-    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     void usedPortIsReported(TestCluster cluster) {

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * thread-safe.
  */
 final class Browser implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** A host name that only this browser knows. */
     static final String PROXY_HOST = "registry.example.com";

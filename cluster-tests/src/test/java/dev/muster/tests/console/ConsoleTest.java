@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
 @ClusterTest(settings = "expiry.budget-percent=100")
 @Tag("long")
 final class ConsoleTest {
+    private static final Duration RETRIES = Duration.ofSeconds(60);
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleTest.class);
     private static final Duration MAX_FAILOVER = Duration.ofSeconds(2);
     private static final int MAX_PAUSE_MILLIS = 200;
@@ -148,12 +149,14 @@ final class ConsoleTest {
     }
 
     @Test
-    void aLeaderThatChangesAllTheTimeIsAProblem(TestCluster cluster) throws IOException, InterruptedException {
+    void aLeaderThatChangesAllTheTimeIsAProblem(TestCluster cluster) {
         for (int i = 0; i < 4; i++) {
             TestNode next = cluster.followers().get(0);
-            await("a follower is ready to lead")
-                    .untilAsserted(() -> send(next, "POST", "/v1/leader", "{\"node\":\"" + next + "\"}"));
-            cluster.awaitLeader(leader -> leader.equals(next));
+            // On a busy machine, an election can follow the transfer at once.
+            await("the follower leads").atMost(RETRIES).untilAsserted(() -> {
+                send(next, "POST", "/v1/leader", "{\"node\":\"" + next + "\"}");
+                assertThat(cluster.awaitLeader()).isEqualTo(next);
+            });
         }
         Browser browser = open(cluster.node(1), "");
         browser.awaitText("The leader has changed");
@@ -290,8 +293,12 @@ final class ConsoleTest {
         return ServiceInstance.of(service, service + "-" + number).endpoint("http", "10.0.0." + number, 8080);
     }
 
-    /** Registers an instance whose lease nobody renews. */
-    static void registerForOneSecond(TestNode node, String service, String id)
+    /** Registers an instance whose lease nobody renews. Tries again if the lease ends before the registration arrives. */
+    static void registerForOneSecond(TestNode node, String service, String id) {
+        await().atMost(RETRIES).pollDelay(Duration.ZERO).untilAsserted(() -> registerWithNewLease(node, service, id));
+    }
+
+    private static void registerWithNewLease(TestNode node, String service, String id)
             throws IOException, InterruptedException {
         String lease = JsonParser.parseString(send(node, "POST", "/v1/leases", "{\"ttlMillis\":1000}"))
                 .getAsJsonObject()

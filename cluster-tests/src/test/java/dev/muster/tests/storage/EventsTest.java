@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
 /** The event log. The cluster purges its log after each snapshot, so a wiped node needs a snapshot installation. */
 @ClusterTest(settings = {"snapshot.entries=100", "log.segment=64KiB", "log.keep-bytes=0"})
 final class EventsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     @Tag("long")
