@@ -231,13 +231,25 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <executions>
               <execution>
-                <id>chaos-and-mixed-versions</id>
+                <id>chaos</id>
                 <phase>integration-test</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <groups>chaos | upgrade</groups>
+                  <groups>chaos</groups>
+                  <!-- One chaos run keeps two processors busy. -->
+                  <forkCount>1</forkCount>
+                </configuration>
+              </execution>
+              <execution>
+                <id>mixed-versions</id>
+                <phase>integration-test</phase>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>upgrade</groups>
                 </configuration>
               </execution>
             </executions>
