@@ -128,8 +128,8 @@ final class MembershipTest {
         await(added + " is a member, see " + added.log())
                 .atMost(TIMEOUT)
                 // The request is repeated until it is complete, so an unknown outcome does no harm.
-                .ignoreExceptionsMatching(
-                        e -> e instanceof MusterException failure && failure.reason() == MusterException.Reason.UNKNOWN_OUTCOME)
+                .ignoreExceptionsMatching(e -> e instanceof MusterException failure
+                        && failure.reason() == MusterException.Reason.UNKNOWN_OUTCOME)
                 .until(() -> cluster.admin().addMember(added.name()) == JoinStep.MEMBER);
         added.awaitReady();
     }
