@@ -65,6 +65,12 @@ final class DrillCommand {
         if (length.compareTo(MIN_PAUSE) < 0 || length.compareTo(MAX_PAUSE) > 0) {
             throw new CliException(ExitCode.INVALID, "--for: " + Durations.human(length) + " (expected: 100ms to 30s)");
         }
+        if (stepTimeout.compareTo(length) <= 0) {
+            throw new CliException(
+                    ExitCode.INVALID,
+                    "--wait: " + Durations.human(stepTimeout) + " (expected: longer than --for, "
+                            + Durations.human(length) + ")");
+        }
         return fault("leader-pause", "is paused for " + Durations.human(length), yes, node -> {
             node.pause(length);
             return context.deadline(length)::isExpired;

@@ -145,6 +145,13 @@ final class DrillTest {
     }
 
     @Test
+    void pauseThatOutlastsTheTimeoutIsRefused() {
+        Run run = shell.run("drill", "leader-pause", "--for", "20s", "--wait", "20s");
+        assertThat(run.exitCode()).isEqualTo(ExitCode.INVALID.number());
+        assertThat(run.talk()).contains("(expected: longer than --for, 20s)");
+    }
+
+    @Test
     void nodeThatDoesNotReturnInTimeIsReported() {
         Drill.Fault fault = node -> {
             muster.cluster.status.set(0, status("a", node.member().address(), false));
