@@ -126,7 +126,7 @@ public final class OrderedMap<K extends Comparable<K>, V> {
         return key.equals(lastKey) ? lastValue : search(key);
     }
 
-    /** Returns the value in the tree, which lacks the entry that was put last. */
+    /** Returns the value in the tree, without regard to the entry that was put last. */
     private @Nullable V search(K key) {
         long keyRank = rank.applyAsLong(key);
         Node<K, V> node = tree;

@@ -37,7 +37,7 @@ final class LiveTimeouts implements DivisionProperties {
             field.set(group, new LiveTimeouts(group.properties(), timeouts));
             PauseTolerance.install(group.getRaftServer(), timeouts);
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("elections keep the configured timeouts, which are too short on this machine: {}", e.toString());
+            LOG.warn("Ratis keeps timeouts that are too short on this machine; please report it: {}", e.toString());
         }
     }
 
