@@ -157,8 +157,7 @@ final class BackupCommand {
                             BackupRegistration entry =
                                     BackupRegistration.announce(context, client, target, folder.revision())) {
                         ContactRecorder contacts = new ContactRecorder(context, client.cluster(), site);
-                        client.backups()
-                                .follow(folder.resumeToken(), new BackupFolderWriter(context, folder, entry, contacts));
+                        new BackupFolderWriter(context, folder, entry, contacts).follow(client.backups());
                         return ExitCode.OK;
                     } catch (IOException e) {
                         throw new UncheckedIOException(FileProblem.text(e), e);

@@ -18,9 +18,10 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Receives a followed backup and writes it to a folder. Prints the progress about once per second and reports it to the
- * {@link BackupRegistration} and the {@link ContactRecorder}. Not thread-safe.
+ * {@link BackupRegistration} and the {@link ContactRecorder}. Thread-safe.
  */
 final class BackupFolderWriter implements Backups.Follower {
+    private static final Duration UNLIMITED = Duration.ofDays(36_500);
     private static final Duration PRINT_INTERVAL = Duration.ofSeconds(1);
     private static final Columns<Lag> COLUMNS = Columns.<Lag>none()
             .number("REVISION", lag -> Long.toUnsignedString(lag.durable()))
@@ -48,6 +49,7 @@ final class BackupFolderWriter implements Backups.Follower {
     private final Output.Feed<Lag> feed;
     private Lag printed = new Lag(-1, 0);
     private Deadline nextPrint;
+    private boolean stopped;
 
     BackupFolderWriter(
             Context context, BackupFolder folder, BackupRegistration registration, ContactRecorder contacts) {
@@ -59,8 +61,38 @@ final class BackupFolderWriter implements Backups.Follower {
         this.nextPrint = context.deadline(Duration.ZERO);
     }
 
+    /**
+     * Follows the cluster until the user stops the command. Another thread receives the backup, so that the stop does
+     * not wait for a silent node. Nothing is written after this method has returned.
+     */
+    void follow(Backups backups) {
+        byte[] token = folder.resumeToken();
+        CompletableFuture<Void> received = CompletableFuture.runAsync(() -> backups.follow(token, this), task -> {
+            Thread thread = new Thread(task, "backup-follow");
+            thread.setDaemon(true);
+            thread.start();
+        });
+        try {
+            context.stop().await(received, UNLIMITED);
+        } finally {
+            stop();
+        }
+    }
+
+    private synchronized void stop() {
+        stopped = true;
+    }
+
     @Override
     public boolean frame(Position position, byte[] piece) {
+        contacts.updateEndpoints();
+        return write(position, piece);
+    }
+
+    private synchronized boolean write(Position position, byte[] piece) {
+        if (stopped) {
+            return false;
+        }
         try {
             folder.append(piece);
             contacts.record(position.revision());
@@ -74,18 +106,17 @@ final class BackupFolderWriter implements Backups.Follower {
             printed = lag;
             feed.add(List.of(lag));
         }
-        return shouldContinue();
+        return true;
     }
 
     @Override
-    public boolean away(MusterException failure) {
+    public synchronized boolean away(MusterException failure) {
+        if (stopped) {
+            return false;
+        }
         context.output()
                 .talk("stale: revision " + Long.toUnsignedString(folder.revision())
                         + " is durable, and no node sends newer revisions: " + failure.detail());
-        return shouldContinue();
-    }
-
-    private boolean shouldContinue() {
-        return !context.stop().await(new CompletableFuture<>(), Duration.ZERO);
+        return true;
     }
 }

@@ -42,12 +42,12 @@ final class ContactRecorder {
     void record(long revision) throws IOException {
         if (nextWrite.isExpired()) {
             nextWrite = context.deadline(WRITE_INTERVAL);
-            updateEndpoints();
             site.record(new SiteContact(Instant.now().truncatedTo(ChronoUnit.MILLIS), revision, endpoints, tls));
         }
     }
 
-    private void updateEndpoints() {
+    /** Asks the cluster for its members; at most once per {@link #MEMBERS_INTERVAL}. Blocks until it answers. */
+    void updateEndpoints() {
         if (!nextQuery.isExpired()) {
             return;
         }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -215,5 +216,19 @@ final class BackupCommandTest {
                                 folder.resolve("n1").toString())
                         .exitCode())
                 .isZero();
+    }
+
+    @Test
+    void followStopsWithoutWaitingForASilentNode() {
+        CompletableFuture<Void> silence = new CompletableFuture<Void>().completeOnTimeout(null, 30, TimeUnit.SECONDS);
+        shell.muster.whileSilent = () -> {
+            shell.stop.request();
+            silence.join();
+        };
+
+        Run run = shell.run("backup", "follow", folder.resolve("follows").toString());
+
+        assertThat(silence.complete(null)).as("the node was still silent").isTrue();
+        assertThat(run.exitCode()).isZero();
     }
 }

@@ -44,6 +44,9 @@ final class FakeMuster implements MusterClient {
     final List<Object> asked = Collections.synchronizedList(new ArrayList<>());
     LookupResult lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, List.of(), false, 0, 0);
 
+    /** Runs in a followed backup, between its last piece and the failure of the node. */
+    Runnable whileSilent = () -> {};
+
     /** The explanations of the node; null if it runs an older release. */
     @Nullable
     Explanations explanations;
@@ -212,6 +215,7 @@ final class FakeMuster implements MusterClient {
             public void follow(byte[] token, Follower follower) {
                 ask("follow from " + token.length);
                 pieces.forEach(piece -> follower.frame(FakeCluster.POSITION, piece));
+                whileSilent.run();
                 follower.away(refused(MusterException.Reason.UNAVAILABLE, "nobody is there"));
             }
         };

@@ -58,7 +58,8 @@ final class StandbyTest {
             Path folder = first.folder().resolve("followed");
             Path backup = first.folder().resolve("promoted.backup");
             String proxies = String.join(",", first.network().endpoints());
-            JavaChild follow = muster(first, "backup", "follow", folder.toString(), "--endpoints", proxies);
+            JavaChild follow =
+                    muster(first, "backup", "follow", folder.toString(), "--endpoints", proxies, "--timeout", "3s");
             // Clients at the first site do not use the proxies, and continue after the cut.
             Load load = first.closedWithCluster(new Load(first.clientOf(first.awaitLeader())));
             load.awaitMore(100);
@@ -67,7 +68,7 @@ final class StandbyTest {
             first.nodes().forEach(first.network()::cutClients);
             load.awaitMore(100);
             load.stop();
-            follow.stop();
+            assertThat(follow.stop().code()).as(follow::output).isZero();
             long promoted = promote(first, folder, backup);
             assertThat(promoted).as(follow::output).isGreaterThanOrEqualTo(shownRevision(follow));
             first.nodes().parallelStream().forEach(TestNode::kill);
