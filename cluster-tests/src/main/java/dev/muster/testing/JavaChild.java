@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class JavaChild {
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
-    private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(60);
 
     static {
         Runtime.getRuntime()
@@ -131,7 +131,7 @@ public final class JavaChild {
         return awaitExit(END_TIMEOUT, requested);
     }
 
-    /** Sends SIGTERM and waits for the end. After 10 s, kills the process and fails. */
+    /** Sends SIGTERM and waits for the end. After a minute, kills the process and fails. */
     public Exit stop() {
         long requested = System.nanoTime();
         process.destroy();

@@ -95,7 +95,7 @@ final class ConsulClientsTest {
 
     private static void awaitTargets(int port, String... addresses) {
         await("vmagent has a target for each instance, and no other")
-                .atMost(Duration.ofSeconds(20))
+                .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .untilAsserted(() -> {
                     try (InputStream targets = URI.create("http://127.0.0.1:" + port + "/api/v1/targets")

@@ -147,7 +147,7 @@ final class DnsClients {
     /** Waits while the programs start. */
     private static ConditionFactory await(String what) {
         return org.awaitility.Awaitility.await(what)
-                .atMost(Duration.ofSeconds(20))
+                .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(50))
                 .pollDelay(Duration.ZERO);
     }

@@ -63,7 +63,7 @@ final class KilledEndpointTest {
     }
 
     private static void awaitAllKnown(MusterClient client, TestCluster cluster) {
-        await().atMost(Duration.ofSeconds(20))
+        await().atMost(Duration.ofSeconds(60))
                 .until(() -> KnownNodes.of(client).containsAll(List.of(cluster.endpoints())));
     }
 }

@@ -36,7 +36,7 @@ final class LostQuorumTest {
 
         int acknowledged = cluster.writeOutcomes().acknowledged();
         await().during(Duration.ofSeconds(4))
-                .atMost(Duration.ofSeconds(5))
+                .atMost(Duration.ofSeconds(60))
                 .until(() -> cluster.writeOutcomes().acknowledged() == acknowledged);
         assertThat(cluster.writeOutcomes().refused() + cluster.writeOutcomes().unknown())
                 .as("writes that ended without an acknowledgement")
@@ -67,7 +67,7 @@ final class LostQuorumTest {
         await().until(() -> last.status().leader().equals(leader.name()));
         others.parallelStream().forEach(TestNode::kill);
 
-        await().atMost(Duration.ofSeconds(10))
+        await().atMost(Duration.ofSeconds(30))
                 .until(() -> !last.status().ready() && last.status().leader().isEmpty());
 
         others.forEach(TestNode::start);

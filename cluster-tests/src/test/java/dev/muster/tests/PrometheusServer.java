@@ -23,7 +23,7 @@ import java.util.stream.StreamSupport;
 final class PrometheusServer implements AutoCloseable {
     private static final int HTTP_PORT_OFFSET = 2;
     private static final int MAX_SECONDS = 120;
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final Process process;

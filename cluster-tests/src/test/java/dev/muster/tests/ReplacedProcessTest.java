@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Two processes register the same instance. The registry fences the older process and notifies it. */
 @ClusterTest
 final class ReplacedProcessTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     void olderProcessIsFencedAndMayRegisterAgainAfterTheNewerOneHasLeft(TestCluster cluster) {

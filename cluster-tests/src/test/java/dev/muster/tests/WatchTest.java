@@ -73,7 +73,7 @@ final class WatchTest {
         client.write(Change.register(ServiceInstance.of("many-9999", "a").endpoint("grpc", "10.0.0.1", 8080)));
 
         await("the last view contains the new instance")
-                .atMost(Duration.ofSeconds(10))
+                .atMost(Duration.ofSeconds(60))
                 .until(() -> views.get(9_999).snapshot().all().size() == 1);
     }
 

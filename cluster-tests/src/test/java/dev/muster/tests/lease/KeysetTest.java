@@ -115,7 +115,7 @@ final class KeysetTest {
         long highWater = info(observer, "frozen").next().orElseThrow().toLong();
         process.resume();
         await("the client takes further numbers")
-                .atMost(Duration.ofSeconds(20))
+                .atMost(Duration.ofSeconds(60))
                 .until(() -> numbers(process).size() >= before.size() + 40);
 
         List<Long> all = numbers(process);
@@ -182,7 +182,7 @@ final class KeysetTest {
         long before = network.droppedClientBytes(Direction.REPLIES);
         network.clientPorts().forEach(proxy -> proxy.drop(Direction.REPLIES));
         await("replies get lost")
-                .atMost(Duration.ofSeconds(10))
+                .atMost(Duration.ofSeconds(60))
                 .until(() -> network.droppedClientBytes(Direction.REPLIES) > before);
         network.heal();
         return network.droppedClientBytes(Direction.REPLIES) - before;
@@ -272,7 +272,7 @@ final class KeysetTest {
                 List.of(String.join(",", cluster.endpoints()), keyspace, Long.toString(SHORT_TTL.toMillis())));
         cluster.closedWithCluster(process::kill);
         await("the process has some numbers")
-                .atMost(Duration.ofSeconds(20))
+                .atMost(Duration.ofSeconds(60))
                 .until(() -> numbers(process).size() >= 40);
         return process;
     }

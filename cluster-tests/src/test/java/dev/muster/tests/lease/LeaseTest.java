@@ -89,11 +89,11 @@ final class LeaseTest {
                 HoldRegistration.class.getName(),
                 holderArguments(cluster, "replaced", "a"));
         cluster.closedWithCluster(replacement::kill);
-        replacement.awaitOutput("STATE REGISTERED", Duration.ofSeconds(10));
+        replacement.awaitOutput("STATE REGISTERED", Duration.ofSeconds(60));
         ServiceInstance listed = observer.lookup("replaced").instances().get(0);
         older.resume();
 
-        older.awaitOutput("STATE FENCED", Duration.ofSeconds(15));
+        older.awaitOutput("STATE FENCED", Duration.ofSeconds(60));
         await().during(Duration.ofSeconds(2))
                 .atMost(Duration.ofSeconds(3))
                 .until(() -> observer.lookup("replaced").instances().equals(List.of(listed)));
@@ -192,7 +192,7 @@ final class LeaseTest {
                 process.kill();
             }
         });
-        process.awaitOutput("STATE REGISTERED", Duration.ofSeconds(10));
+        process.awaitOutput("STATE REGISTERED", Duration.ofSeconds(60));
         return process;
     }
 

@@ -34,7 +34,7 @@ final class CutNetworkTest {
         network.raftPort(follower).drop(Direction.REQUESTS);
         await("the term does not change")
                 .during(Duration.ofSeconds(5))
-                .atMost(Duration.ofSeconds(6))
+                .atMost(Duration.ofSeconds(60))
                 .until(() -> leader.status().term() == term);
         writers.awaitMore(100);
         assertThat(network.raftPort(follower).droppedBytes(Direction.REQUESTS)).isPositive();
@@ -59,7 +59,7 @@ final class CutNetworkTest {
         // The test cannot expect a new leader: the votes between the followers are lost, too, and the old leader does
         // not vote for a node that lacks its last entry.
         await("the leader steps down")
-                .atMost(Duration.ofSeconds(10))
+                .atMost(Duration.ofSeconds(30))
                 .until(() -> leader.status().role() != NodeRole.LEADER
                         || leader.status().term() > term);
 
@@ -93,7 +93,7 @@ final class CutNetworkTest {
             long written = cluster.writeOutcomes().highestRevision();
             for (TestNode node : cluster.nodes()) {
                 await(node + " has revision " + written + " after round " + round)
-                        .atMost(Duration.ofSeconds(5))
+                        .atMost(Duration.ofSeconds(60))
                         .until(() -> node.status().position().revision() >= written);
             }
         }

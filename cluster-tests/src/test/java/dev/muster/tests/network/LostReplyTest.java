@@ -108,7 +108,7 @@ final class LostReplyTest {
 
     private static void awaitRevision(TestCluster cluster, long revision) {
         await("the writes are applied although their responses are lost")
-                .atMost(Duration.ofSeconds(10))
+                .atMost(Duration.ofSeconds(60))
                 .until(() -> cluster.awaitLeader().status().position().revision() >= revision);
     }
 

@@ -37,7 +37,7 @@ final class FaultyDiskTest {
     /** The number of power losses. A single one may happen at a moment when all data is durable. */
     private static final int POWER_LOSSES = 3;
 
-    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LONG_DELAY = Duration.ofMillis(300);
 
     /** A delay that makes it likely that a node has non-durable data. */

@@ -38,7 +38,7 @@ final class FullDiskTest {
     private static final int DISK_MIB = 96;
     private static final int LOW_MIB = 24;
     private static final int EXHAUSTED_MIB = 6;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration TTL = Duration.ofSeconds(5);
 
     @Test

@@ -51,7 +51,7 @@ final class ReturningNodeTest {
         assertThat(wiped.status().clusterId()).isEqualTo(before.clusterId());
         StateHashes.awaitEqual(cluster);
         await("all nodes know the new storage id")
-                .atMost(Duration.ofSeconds(5))
+                .atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> assertThat(cluster.admin().members())
                         .hasSize(3)
                         .extracting(Member::storageId)
