@@ -245,6 +245,8 @@ final class BadRequestTest {
                         .isNotEqualTo(Status.Code.OK);
             }
         }
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(node.logText()).doesNotContain("InvalidProtocolBufferException"));
     }
 
     @Test
