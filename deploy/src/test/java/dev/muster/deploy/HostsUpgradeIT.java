@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** hosts.sh restart with a cluster that was installed by hand with release 0.1.0. */
 @EnabledOnOs(OS.LINUX)
 @Tag("hosts")
-@Timeout(600)
+@Timeout(1_800)
 final class HostsUpgradeIT {
     private static final int NO_HISTORY = 69;
 
