@@ -49,7 +49,8 @@ started_at() {
   local stat fields
   { stat=$(<"/proc/$1/stat"); } 2>/dev/null || return 0
   read -r -a fields <<<"${stat##*) }"
-  if [[ ${fields[0]} == Z ]]; then echo ended; else echo "${fields[19]}"; fi
+  # A process is a zombie as soon as its first thread has ended. Its ports and files are open until the last one has.
+  if [[ ${fields[0]} == Z ]] && ((fields[17] <= 1)); then echo ended; else echo "${fields[19]}"; fi
 }
 
 # Sets pid and since to the process of node N. Fails if the recorded process does not exist any more.

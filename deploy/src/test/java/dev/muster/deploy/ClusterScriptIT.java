@@ -3,11 +3,13 @@ package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.deploy.Script.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -111,6 +113,27 @@ final class ClusterScriptIT {
         assertThat(runs(1)).isFalse();
         assertThat(folder.resolve("target/cluster/n1/data")).doesNotExist();
         assertThat(folder.resolve("target/cluster/n2/data")).exists();
+    }
+
+    /** A killed JVM is in this state for a moment, and its ports are still open. */
+    @Test
+    void nodeWhoseFirstThreadHasEndedStillRuns() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "needs the Debian package python3");
+        String server = "/usr/bin/python3 -c 'import ctypes, threading, time;"
+                + " threading.Thread(target=time.sleep, args=[600]).start();"
+                + " ctypes.CDLL(None).pthread_exit(None)'";
+        Script.write(folder.resolve("muster"), LAUNCHER.replace("sleep 600", server));
+        up();
+        List<Long> started = pids();
+        try {
+            await().atMost(Duration.ofSeconds(60)).until(() -> processState(1).equals("Z"));
+
+            up();
+
+            assertThat(pids()).isEqualTo(started);
+        } finally {
+            started.forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
+        }
     }
 
     @Test

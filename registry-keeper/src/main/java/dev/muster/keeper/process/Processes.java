@@ -12,13 +12,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Reads the processes of this host from {@code /proc}. Zombies count as ended. Thread-safe. */
+/** Reads the processes of this host from {@code /proc}. Zombies without threads count as ended. Thread-safe. */
 public final class Processes {
     private static final Path PROC = Path.of("/proc");
     private static final String OOM_KILLS = "oom_kill ";
     private static final String AVAILABLE = "MemAvailable:";
     private static final int KIB_BITS = 10;
     private static final int SESSION = 3;
+    private static final int THREADS = 17;
     private static final int START_TIME = 19;
 
     private final String boot;
@@ -124,7 +125,8 @@ public final class Processes {
             String line = Files.readString(PROC.resolve(pid + "/stat"), StandardCharsets.ISO_8859_1);
             String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
             char state = fields[0].charAt(0);
-            return state == 'Z' || state == 'X'
+            // A process is a zombie as soon as its first thread has ended. Its ports are open until the last one has.
+            return state == 'X' || (state == 'Z' && Long.parseLong(fields[THREADS]) <= 1)
                     ? Optional.empty()
                     : Optional.of(
                             new Stat(pid, state, Long.parseLong(fields[SESSION]), Long.parseLong(fields[START_TIME])));
