@@ -34,6 +34,10 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class ExplainTest {
     private static final Duration TTL = Duration.ofSeconds(3);
+
+    /** The expiry budget depends on the size of a service, so no instance may expire before all are registered. */
+    private static final Duration FLEET_TTL = Duration.ofSeconds(8);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private int commands;
@@ -58,18 +62,18 @@ final class ExplainTest {
     @Test
     @Tag("long")
     void expiredLeaseIsExplainedByItsExpiry(TestCluster cluster) {
-        registerWithoutKeepAlive(cluster, "expired", "a");
+        registerWithoutKeepAlive(cluster, "expired", "a", TTL);
         awaitEvent(cluster, "expired", EventType.INSTANCE_EXPIRED);
 
         assertExplained(cluster, "expired/a", "no", "expired", EventType.INSTANCE_EXPIRED)
-                .containsPattern("lease \\d+ was not renewed in its 1000 ms");
+                .containsPattern("lease \\d+ was not renewed in its 3000 ms");
     }
 
     @Test
     @Tag("long")
     void heldInstanceIsExplainedByTheExpiryBudget(TestCluster cluster) {
         for (int i = 0; i < 4; i++) {
-            registerWithoutKeepAlive(cluster, "fleet", "i" + i);
+            registerWithoutKeepAlive(cluster, "fleet", "i" + i, FLEET_TTL);
         }
         MusterClient client = cluster.client();
         await("half of the instances are held")
@@ -175,10 +179,12 @@ final class ExplainTest {
     }
 
     /** Registers an instance under a lease of one second that is never renewed. */
-    private static void registerWithoutKeepAlive(TestCluster cluster, String service, String id) {
+    private static void registerWithoutKeepAlive(TestCluster cluster, String service, String id, Duration ttl) {
         try (RawNode node = RawNode.at(cluster.awaitLeader().endpoint())) {
             long lease = node.leases()
-                    .grant(GrantLeaseRequest.newBuilder().setTtlMillis(1_000).build())
+                    .grant(GrantLeaseRequest.newBuilder()
+                            .setTtlMillis((int) ttl.toMillis())
+                            .build())
                     .getLease();
             var unused = node.registry()
                     .register(RegisterRequest.newBuilder()
