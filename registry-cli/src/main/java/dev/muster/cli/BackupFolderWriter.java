@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Receives a followed backup and writes it to a folder. Prints the progress about once per second and reports it to the
- * {@link BackupRegistration} and the {@link ContactRecorder}. Thread-safe.
+ * {@link BackupRegistration} and the {@link ContactRecorder}. One thread receives, and another one may stop it.
  */
 final class BackupFolderWriter implements Backups.Follower {
     private static final Duration UNLIMITED = Duration.ofDays(36_500);
