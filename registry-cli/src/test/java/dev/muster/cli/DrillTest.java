@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,13 +33,7 @@ final class DrillTest {
     private final Shell shell = new Shell();
     private final FakeMuster muster = shell.muster;
     private final StringWriter data = new StringWriter();
-    private final Context context = new Context(
-            new GlobalOptions(),
-            Map.of(),
-            new Console(new PrintWriter(data), new PrintWriter(new StringWriter())),
-            muster::connect,
-            new StopSignal(),
-            System::nanoTime);
+    private final Context context = context(System::nanoTime);
     private ServerSocket port;
 
     @BeforeEach
@@ -54,6 +49,16 @@ final class DrillTest {
     @AfterEach
     void close() throws IOException {
         port.close();
+    }
+
+    private Context context(LongSupplier nanoTime) {
+        return new Context(
+                new GlobalOptions(),
+                Map.of(),
+                new Console(new PrintWriter(data), new PrintWriter(new StringWriter())),
+                muster::connect,
+                new StopSignal(),
+                nanoTime);
     }
 
     private void member(String node, String address, boolean leader) {
@@ -157,7 +162,10 @@ final class DrillTest {
             muster.cluster.status.set(0, status("a", node.member().address(), false));
             return () -> true;
         };
-        Drill drill = new Drill(context, muster, "nothing", Duration.ofSeconds(3));
+        // Each query of a status takes 20 s on this clock, so only the wait for the node reaches the timeout.
+        long queryNanos = Duration.ofSeconds(20).toNanos();
+        Context slowQueries = context(() -> System.nanoTime() + muster.cluster.statusQueries * queryNanos);
+        Drill drill = new Drill(slowQueries, muster, "nothing", Duration.ofMinutes(1));
         assertThat(drill.run(fault, node -> {})).isEqualTo(ExitCode.NOT_HEALTHY);
     }
 

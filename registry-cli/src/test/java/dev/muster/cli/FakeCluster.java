@@ -40,6 +40,8 @@ final class FakeCluster implements ClusterAdmin {
     final Deque<JoinStep> steps = new ArrayDeque<>();
     /** How many of these calls get no answer first. */
     int lostAnswers;
+    /** How often a single node was asked for its status. */
+    int statusQueries;
 
     static NodeAnswer<NodeStatus> leader(String node, int port) {
         return NodeAnswer.of(address(port), status(node, NodeRole.LEADER, "a", true));
@@ -197,6 +199,7 @@ final class FakeCluster implements ClusterAdmin {
 
     @Override
     public NodeStatus status(String endpoint) {
+        statusQueries++;
         return get(Stream.concat(status.stream(), elsewhere.stream())
                 .filter(node -> node.endpoint().equals(endpoint))
                 .findFirst()

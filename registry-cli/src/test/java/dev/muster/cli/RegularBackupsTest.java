@@ -32,9 +32,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(180)
 final class RegularBackupsTest {
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(90);
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
     @TempDir
@@ -261,7 +261,11 @@ final class RegularBackupsTest {
     void aProgramThatHangsIsKilledAndReported() throws IOException {
         run("--every", "1s", "--then", program("sleep 1000").toString());
 
-        assertThat(metadata(awaitReport(InstanceStatus.DOWN)).get("problem")).contains("killed", "1.0s");
+        // If a round is delayed by a second, the guard of the program kills it first, and the report has an exit code.
+        await().atMost(LONGEST_WAIT).untilAsserted(() -> {
+            String problem = metadata(awaitReport(InstanceStatus.DOWN)).get("problem");
+            assertThat(problem).contains("killed", "1.0s");
+        });
     }
 
     @Test

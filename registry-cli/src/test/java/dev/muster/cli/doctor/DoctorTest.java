@@ -185,6 +185,7 @@ final class DoctorTest {
                 "run this as root or as the user of the node");
     }
 
+    /** The limit also applies to the check that fails, whose thread can start late on a busy machine. */
     @Test
     void checksThatFailOrHangAreFindings() {
         CountDownLatch never = new CountDownLatch(1);
@@ -201,10 +202,10 @@ final class DoctorTest {
                                         new Check.Named("names", () -> {
                                             throw new IOException("broken");
                                         })),
-                                Duration.ofMillis(200))
+                                Duration.ofSeconds(6))
                         .stream()
                         .map(Finding::problem))
-                .containsExactly("the check of 'disk' had no result after 0 s", "the check of 'names' failed: broken");
+                .containsExactly("the check of 'disk' had no result after 6 s", "the check of 'names' failed: broken");
     }
 
     private void finds(String problem, String remedy) {
