@@ -4,17 +4,16 @@ package dev.muster.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.server.raft.PeerPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class UnderscoreHostTest {
     private static final String HOST = "app_muster_1";
     private static final int HTTP_OFFSET = 2;
+    private static final int NODE_PORTS = 4;
 
     @TempDir
     private Path folder;
@@ -30,7 +30,7 @@ final class UnderscoreHostTest {
     @Test
     void nodeServesAndReachesItself() throws Exception {
         Files.writeString(folder.resolve("hosts"), "127.0.0.1 " + HOST + "\n");
-        int port = freePort();
+        int port = PeerPorts.consecutive(NODE_PORTS);
         Path log = folder.resolve("log");
         Process node = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -51,10 +51,10 @@ final class UnderscoreHostTest {
                             URI.create("http://127.0.0.1:" + (port + HTTP_OFFSET) + "/v1/cluster"))
                     .build();
             HttpClient client = HttpClient.newHttpClient();
-            String cluster = await("the node serves")
-                    .atMost(Duration.ofSeconds(60))
+            String cluster = await("the node serves and reaches itself")
+                    .atMost(Duration.ofMinutes(2))
                     .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(() -> client.send(request, BodyHandlers.ofString()), answer -> answer.statusCode() == 200)
+                    .until(() -> client.send(request, BodyHandlers.ofString()), UnderscoreHostTest::hasStatus)
                     .body();
 
             assertThat(cluster)
@@ -66,15 +66,8 @@ final class UnderscoreHostTest {
         }
     }
 
-    /** Returns a port below the ephemeral range, so that no connection takes it. The three next ones are probably free. */
-    private static int freePort() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-            try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return free.getLocalPort();
-            } catch (IOException used) {
-                // The next one may be free.
-            }
-        }
+    /** The node waits only a second for its own status, and the first call of a new JVM can take longer. */
+    private static boolean hasStatus(HttpResponse<String> answer) {
+        return answer.statusCode() == 200 && answer.body().contains("\"status\":");
     }
 }

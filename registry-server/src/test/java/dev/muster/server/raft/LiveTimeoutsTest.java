@@ -37,20 +37,22 @@ final class LiveTimeoutsTest {
 
     @Test
     void leaderStepsDownOnlyAfterAPauseBeyondTheLongerTimeout(@TempDir Path folder) throws Exception {
-        ElectionTimeouts timeouts = new ElectionTimeouts(Duration.ofMillis(300), Duration.ofMillis(600), () -> nanos);
+        // The longer timeout is 12 s, so that no real pause of this process ends the leadership.
+        ElectionTimeouts timeouts = new ElectionTimeouts(Duration.ofMillis(1500), Duration.ofSeconds(3), () -> nanos);
         try (RaftGroupFixture group = new RaftGroupFixture(folder, 1, RaftGroupFixture.options())) {
             RaftServer.Division division = group.replica(group.awaitLeader()).division();
             DivisionInfo node = division.getInfo();
-            long term = node.getCurrentTerm();
             for (int election = 1; !timeouts.areLonger(); election++) {
                 timeouts.check(election, 0, 0);
             }
             LiveTimeouts.install(division, timeouts);
+            group.awaitLeader();
+            long term = node.getCurrentTerm();
 
-            PauseTolerance.handler(division.getRaftServer()).accept(TimeDuration.valueOf(2, TimeUnit.SECONDS));
+            PauseTolerance.handler(division.getRaftServer()).accept(TimeDuration.valueOf(11, TimeUnit.SECONDS));
             await().during(Duration.ofMillis(500)).until(() -> node.isLeader() && node.getCurrentTerm() == term);
 
-            PauseTolerance.handler(division.getRaftServer()).accept(TimeDuration.valueOf(3, TimeUnit.SECONDS));
+            PauseTolerance.handler(division.getRaftServer()).accept(TimeDuration.valueOf(13, TimeUnit.SECONDS));
             await().until(() -> !node.isLeader() || node.getCurrentTerm() > term);
         }
     }

@@ -11,7 +11,7 @@ import java.util.List;
  * Ports for the replicas of tests. Each is returned once. They are below those that the kernel assigns, so the port of a
  * stopped replica stays free. The first port of a block stays open, and keeps the other JVMs of the tests away from the block.
  */
-final class PeerPorts {
+public final class PeerPorts {
     private static final int FIRST_PORT = 11_000;
     private static final int LAST_PORT = 19_999;
     private static final int BLOCK_SIZE = 100;
@@ -20,6 +20,20 @@ final class PeerPorts {
     private static int next = FIRST_PORT;
 
     private PeerPorts() {}
+
+    /** Returns the first of this number of consecutive ports. */
+    public static synchronized int consecutive(int count) throws IOException {
+        int first = next();
+        int last = first;
+        while (last - first + 1 < count) {
+            int port = next();
+            if (port != last + 1) {
+                first = port;
+            }
+            last = port;
+        }
+        return first;
+    }
 
     static synchronized int next() throws IOException {
         while (next <= LAST_PORT) {

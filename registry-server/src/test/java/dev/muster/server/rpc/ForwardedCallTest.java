@@ -10,6 +10,7 @@ import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.RegistryGrpc;
 import io.grpc.CallOptions;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -26,12 +27,12 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class ForwardedCallTest {
-    /** Enough to connect on loopback, also on a busy machine. */
-    private static final Duration DEADLINE = Duration.ofSeconds(2);
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
     private final Outside caller = new Outside();
 
@@ -39,8 +40,13 @@ final class ForwardedCallTest {
     void aWriteThatTheLeaderTookAndDidNotAnswerInTimeHasAnUnknownOutcome() throws IOException {
         CompletableFuture<RegisterRequest> taken = new CompletableFuture<>();
         Server silent = silentServer(taken);
-        try {
-            passOn("127.0.0.1:" + silent.getPort());
+        try (Context.CancellableContext deadline = Context.current().withCancellation()) {
+            Consumer<ForwardedCall<?, ?>> expire = call -> {
+                assertThat(taken).succeedsWithin(LONGEST_WAIT);
+                // This is how gRPC ends a context at its deadline.
+                assertThat(deadline.cancel(new TimeoutException())).isTrue();
+            };
+            deadline.run(() -> forward("127.0.0.1:" + silent.getPort(), call -> {}, expire));
 
             assertThat(caller.told()).isEqualTo(Reason.REASON_UNKNOWN_OUTCOME);
             assertThat(taken).isCompletedWithValue(Replicas.register("orders", "a", 0));
@@ -52,7 +58,7 @@ final class ForwardedCallTest {
     @Test
     void aWriteThatWaitedForAConnectionUntilItsDeadlineWasNotExecuted() throws IOException {
         try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            passOn("127.0.0.1:" + mute.getLocalPort());
+            forward("127.0.0.1:" + mute.getLocalPort(), Duration.ofSeconds(2), call -> {}, call -> {});
 
             assertThat(caller.told()).isEqualTo(Reason.REASON_UNAVAILABLE);
         }
@@ -84,7 +90,7 @@ final class ForwardedCallTest {
         Server silent = silentServer(taken);
         try {
             forward("127.0.0.1:" + silent.getPort(), call -> {}, call -> {
-                taken.orTimeout(10, TimeUnit.SECONDS).join();
+                assertThat(taken).succeedsWithin(LONGEST_WAIT);
                 call.onLeaderLost();
             });
 
@@ -117,12 +123,16 @@ final class ForwardedCallTest {
                 .start();
     }
 
-    private void passOn(String address) {
-        forward(address, call -> {}, call -> {});
+    private void forward(
+            String address, Consumer<ForwardedCall<?, ?>> beforeStart, Consumer<ForwardedCall<?, ?>> afterRequest) {
+        forward(address, LONGEST_WAIT.multipliedBy(2), beforeStart, afterRequest);
     }
 
     private void forward(
-            String address, Consumer<ForwardedCall<?, ?>> beforeStart, Consumer<ForwardedCall<?, ?>> afterRequest) {
+            String address,
+            Duration deadline,
+            Consumer<ForwardedCall<?, ?>> beforeStart,
+            Consumer<ForwardedCall<?, ?>> afterRequest) {
         ManagedChannel channel =
                 NettyChannelBuilder.forTarget(address).usePlaintext().build();
         try {
@@ -130,14 +140,14 @@ final class ForwardedCallTest {
                     caller,
                     address,
                     new ChannelPool(() -> channel).take(),
-                    CallOptions.DEFAULT.withDeadlineAfter(DEADLINE.toMillis(), TimeUnit.MILLISECONDS),
+                    CallOptions.DEFAULT.withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS),
                     ended -> {});
             beforeStart.accept(forwarded);
             ServerCall.Listener<RegisterRequest> call = forwarded.start(new Metadata());
             call.onMessage(Replicas.register("orders", "a", 0));
             call.onHalfClose();
             afterRequest.accept(forwarded);
-            caller.closed.orTimeout(10, TimeUnit.SECONDS).join();
+            assertThat(caller.closed).succeedsWithin(LONGEST_WAIT);
         } finally {
             channel.shutdownNow();
         }

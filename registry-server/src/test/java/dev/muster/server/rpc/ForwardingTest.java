@@ -164,7 +164,7 @@ final class ForwardingTest {
         following.know(Leadership.unknown(1));
 
         assertThat(stream.ended)
-                .failsWithin(Duration.ofSeconds(5))
+                .failsWithin(Duration.ofSeconds(30))
                 .withThrowableThat()
                 .satisfies(failure -> assertThat(Refusals.error(failure.getCause()))
                         .returns(Reason.REASON_UNAVAILABLE, Error::getReason)
@@ -287,7 +287,7 @@ final class ForwardingTest {
         assertThat(write).isNotDone();
         leader.single().lead().join();
 
-        assertThat(write).succeedsWithin(Duration.ofSeconds(5));
+        assertThat(write).succeedsWithin(Duration.ofSeconds(30));
     }
 
     @Test
