@@ -61,8 +61,9 @@ final class KeeperBackupIT {
                 return now.size() == 2 && now.stream().noneMatch(before::contains);
             });
 
-            Files.writeString(backups.resolve("muster-2026-01-01T000000Z.backup"), "damaged");
-            awaitStatus(operator, "/muster-2026-01-01T000000Z.backup: not a complete backup");
+            // With an old time, a round that has already checked the folder would delete the file as its oldest backup.
+            Files.writeString(backups.resolve("muster-2999-01-01T000000Z.backup"), "damaged");
+            awaitStatus(operator, "/muster-2999-01-01T000000Z.backup: not a complete backup");
             await().atMost(LONGEST_WAIT).until(() -> metrics(port).contains("muster_backups{state=\"failing\"} 1"));
 
             muster(keeperData(), "keeper", "stop", "backup");

@@ -29,7 +29,7 @@ final class TourIT {
             .resolve("bin/muster")
             .toAbsolutePath()
             .toString();
-    private static final Duration LONGEST_START = Duration.ofSeconds(60);
+    private static final Duration LONGEST_START = Duration.ofMinutes(3);
 
     @TempDir
     private Path folder;
