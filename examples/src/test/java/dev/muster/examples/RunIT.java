@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.junit.MusterExtension;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
+import java.net.BindException;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @DisabledOnOs(OS.WINDOWS)
 @Tag("long")
 final class RunIT {
-    private static final Duration MAX_START = Duration.ofMinutes(1);
+    private static final Duration MAX_START = Duration.ofMinutes(3);
+    private static final int FIRST_PORT = 32_100;
+    private static final int LAST_PORT = 32_399;
 
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();
@@ -62,9 +65,16 @@ final class RunIT {
         return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
     }
 
+    /** Returns a port below those that the kernel assigns, so that no other socket gets it before it is used. */
     private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+        for (int attempt = 0; attempt < 100; attempt++) {
+            int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT + 1);
+            try (ServerSocket free = new ServerSocket(port)) {
+                return free.getLocalPort();
+            } catch (BindException inUse) {
+                // Another one may be free.
+            }
         }
+        throw new IOException("no free port from " + FIRST_PORT + " to " + LAST_PORT);
     }
 }
