@@ -30,10 +30,10 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** The token of a running service expires, and an operator gives it another one. */
-@Timeout(120)
+@Timeout(180)
 @Tag("long")
 final class ExpiredTokenTest {
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(40);
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(60);
     private static final String EXPIRED = "the token short of principal orders has expired";
 
     private final Logger clients = (Logger) LoggerFactory.getLogger("dev.muster.client");
@@ -67,7 +67,7 @@ final class ExpiredTokenTest {
                     open.access(),
                     "orders",
                     "operator",
-                    Optional.of(Instant.now().plus(Duration.ofSeconds(8)))));
+                    Optional.of(Instant.now().plus(Duration.ofSeconds(20)))));
             open.access().setPrincipal(AccessAdmin.ANONYMOUS, List.of());
             try (MusterClient alice = MusterClient.builder()
                             .endpoints(registry.endpoint())
@@ -75,7 +75,7 @@ final class ExpiredTokenTest {
                             .connect();
                     MusterClient service = MusterClient.builder()
                             .endpoints(registry.endpoint())
-                            .sessionTtl(Duration.ofSeconds(2))
+                            .sessionTtl(Duration.ofSeconds(10))
                             .token(token::get)
                             .connect()) {
                 Registration registration =

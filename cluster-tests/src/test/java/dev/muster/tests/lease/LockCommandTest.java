@@ -94,7 +94,7 @@ final class LockCommandTest {
 
     @Test
     void killedLockCommandLeavesNoProcessBehind() throws IOException {
-        JavaChild lock = lock("killed", "jobs", "--", "sh", "-c", script());
+        JavaChild lock = lock("killed", "--ttl", "5m", "jobs", "--", "sh", "-c", script());
         List<Long> processes = processes();
 
         lock.kill();
@@ -106,7 +106,8 @@ final class LockCommandTest {
     @Tag("long")
     @Test
     void commandOfAPausedLockCommandEndsBeforeTheNextHolderBegins() throws IOException {
-        JavaChild lock = lock("paused", "--ttl", "6s", "jobs", "--", "sh", "-c", script());
+        // The command is killed a sixth of the ttl before the lock is free.
+        JavaChild lock = lock("paused", "--ttl", "30s", "jobs", "--", "sh", "-c", script());
         List<Long> processes = processes();
 
         lock.pause();
@@ -122,12 +123,13 @@ final class LockCommandTest {
     }
 
     private JavaChild lock(String name, String... arguments) {
+        // The first call of a new JVM can take longer than the default timeout.
+        Stream<String> command = Stream.of("lock", "--endpoints", registry.endpoint(), "--timeout", "60s");
         return JavaChild.start(
                 folder,
                 name,
                 "dev.muster.cli.Main",
-                Stream.concat(Stream.of("lock", "--endpoints", registry.endpoint()), Stream.of(arguments))
-                        .toList());
+                Stream.concat(command, Stream.of(arguments)).toList());
     }
 
     private String script() {

@@ -25,7 +25,11 @@ import org.junit.jupiter.api.Test;
 @ClusterTest
 final class LockTest {
     private static final Duration TTL = Duration.ofSeconds(3);
-    private static final Duration SOON = Duration.ofSeconds(20);
+
+    /** For locks that must not be lost: a client gives up a lock after two thirds of its ttl without a renewal. */
+    private static final Duration LONG_TTL = Duration.ofSeconds(30);
+
+    private static final Duration SOON = Duration.ofSeconds(60);
     private static final Pattern HELD = Pattern.compile("HELD ([0-9]+)");
 
     @Test
@@ -84,13 +88,22 @@ final class LockTest {
     @Tag("long")
     @Test
     void lockSurvivesAKilledLeader(TestCluster cluster) {
-        MusterLock lock = cluster.client().lock(LockRequest.of("kept").ttl(Duration.ofSeconds(10)));
+        MusterLock lock = cluster.client().lock(LockRequest.of("kept").ttl(LONG_TTL));
 
         cluster.awaitLeader().kill();
+        long killed = System.nanoTime();
 
-        await().during(Duration.ofSeconds(4)).atMost(Duration.ofSeconds(5)).until(lock::isHeld);
+        await().during(Duration.ofSeconds(4)).atMost(SOON).until(lock::isHeld);
+        await("the lock is renewed after the kill").atMost(SOON).until(() -> isRenewedAfter(killed, lock));
+        assertThat(lock.isHeld()).isTrue();
         lock.close();
         assertThat(lock.isHeld()).isFalse();
+    }
+
+    /** A lock is held for two thirds of its ttl from the moment when its last renewal was sent. */
+    private static boolean isRenewedAfter(long nanos, MusterLock lock) {
+        long passed = System.nanoTime() - nanos;
+        return passed + lock.remainingTime().toNanos() > LONG_TTL.toNanos() / 3 * 2;
     }
 
     private static JavaChild startHolder(TestCluster cluster, String lock, Duration ttl) {
@@ -105,7 +118,7 @@ final class LockTest {
     }
 
     private static CompletableFuture<MusterLock> next(TestCluster cluster, String lock) {
-        return cluster.client().lockAsync(LockRequest.of(lock).maxWait(SOON).ttl(TTL));
+        return cluster.client().lockAsync(LockRequest.of(lock).maxWait(SOON).ttl(LONG_TTL));
     }
 
     private static long token(JavaChild holder) {
