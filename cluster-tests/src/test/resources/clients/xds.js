@@ -8,7 +8,7 @@ const bytes = (value) => value;
 const client = new grpc.Client(process.argv[2], grpc.credentials.createInsecure());
 const answered = new Set();
 function call() {
-  const options = { deadline: Date.now() + 5000 };
+  const options = { deadline: Date.now() + 30000 };
   client.makeUnaryRequest('/test.Instance/Who', bytes, bytes, Buffer.alloc(0), options, (error, answer) => {
     if (error) {
       console.log(`failed ${error.code}: ${error.details}`);

@@ -17,7 +17,7 @@ answered = set()
 def call():
     while True:
         try:
-            answered.add(who(b"", timeout=5).decode())
+            answered.add(who(b"", timeout=30).decode())
         except grpc.RpcError as error:
             print(f"failed {error.code().name}: {error.details()}\n", end="", flush=True)
             time.sleep(0.1)

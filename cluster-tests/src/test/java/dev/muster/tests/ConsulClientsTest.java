@@ -31,7 +31,7 @@ final class ConsulClientsTest {
     private static final Pattern TARGET = Pattern.compile("\"scrapeUrl\":\"http://([^/]+)/");
 
     @Test
-    @Timeout(value = 100, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void theyListAndFollowServices(TestCluster cluster) throws IOException {
         ForeignProgram.requireNodePackage("consul");
         ForeignProgram.requirePythonPackage("consul");

@@ -144,10 +144,11 @@ final class DnsClients {
         }
     }
 
-    /** Waits while the programs start. */
+    /** Waits while the programs start. Until then they refuse connections, and names are unknown. */
     private static ConditionFactory await(String what) {
         return org.awaitility.Awaitility.await(what)
                 .atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
                 .pollInterval(Duration.ofMillis(50))
                 .pollDelay(Duration.ZERO);
     }
@@ -274,8 +275,8 @@ final class DnsClients {
                 defaults
                   mode http
                   timeout connect 1s
-                  timeout client 5s
-                  timeout server 5s
+                  timeout client 30s
+                  timeout server 30s
                 resolvers muster
                 %s
                   accepted_payload_size 4096

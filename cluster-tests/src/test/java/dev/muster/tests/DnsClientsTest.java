@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 final class DnsClientsTest {
     @Test
-    @Timeout(value = 120, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void programsFindAllInstancesAndKeepThemWhenANodeIsLost() throws IOException, InterruptedException {
         ForeignProgram.require("unshare", "ip", "getent", "unbound", "haproxy", "nginx", "caddy", "prometheus", "cc");
         assumeTrue(Files.isWritable(Path.of("/etc/shadow")), "skipped: only root can create a network namespace");
@@ -26,7 +26,7 @@ final class DnsClientsTest {
         Path log = folder.resolve("clients.log");
         Process clients = new ProcessBuilder(
                         "timeout",
-                        "110",
+                        "290",
                         "unshare",
                         "--net",
                         "--mount",

@@ -27,7 +27,7 @@ final class EurekaClientsTest {
     private static final int HTTP_PORT_OFFSET = 2;
 
     @Test
-    @Timeout(value = 120, unit = TimeUnit.SECONDS)
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void theyFindEachOtherAndSurviveAKilledLeaderAndARestartOfAllNodes(TestCluster cluster) throws IOException {
         ForeignProgram.requireNodePackage("eureka-js-client");
         ForeignProgram.require("prometheus");

@@ -17,11 +17,13 @@ import org.awaitility.core.ConditionFactory;
 
 /** A program that knows nothing of Muster, and prints to a log which instances it knows. */
 final class ForeignProgram implements AutoCloseable {
-    private static final String MAX_SECONDS = "300";
+    private static final String MAX_SECONDS = "360";
     /** Libraries of other programs, among which can be one of another Python. */
     static final String LIBRARIES = "LD_LIBRARY_PATH";
 
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(40);
+    /** Includes the start of the program: Spring Boot, or the compiler of Go. */
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(120);
+
     private static final Path SPRING = Path.of("..", "registry-bridges", "spring-clients");
 
     private final Process process;
@@ -132,6 +134,12 @@ final class ForeignProgram implements AutoCloseable {
     /** Waits until the last line does not contain this text. */
     void awaitForgotten(String instance) {
         awaitLine().untilAsserted(() -> assertThat(lastLine()).doesNotContain(instance));
+    }
+
+    /** Waits until the last line contains the remaining instances, and not this one. An empty line does not count. */
+    void awaitForgotten(String instance, List<String> remaining) {
+        awaitLine()
+                .untilAsserted(() -> assertThat(lastLine()).contains(remaining).doesNotContain(instance));
     }
 
     /** Waits until the program has printed a line with this pattern. */

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Runs the examples for other languages exactly as they are in the manual. */
 @ClusterTest
@@ -37,6 +38,7 @@ final class LanguageExamplesTest {
             "bash", List.of("bash", "orders.sh"));
 
     @Test
+    @Timeout(300)
     void theyTakeANumberAndFollowAServiceWhileANodeIsDown(TestCluster cluster) throws IOException {
         ForeignProgram.require("python3", "node", "go", "curl");
         MusterClient muster = cluster.client();

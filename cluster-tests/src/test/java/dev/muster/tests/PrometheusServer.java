@@ -22,7 +22,7 @@ import java.util.stream.StreamSupport;
 /** A process of Prometheus that learns the nodes of a cluster from any of them, and scrapes them twice a second. */
 final class PrometheusServer implements AutoCloseable {
     private static final int HTTP_PORT_OFFSET = 2;
-    private static final int MAX_SECONDS = 120;
+    private static final int MAX_SECONDS = 360;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final HttpClient http = HttpClient.newHttpClient();

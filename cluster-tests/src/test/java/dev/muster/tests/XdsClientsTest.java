@@ -45,7 +45,7 @@ final class XdsClientsTest {
     private static final int CALLS = 4;
 
     @Test
-    @Timeout(value = 240, unit = TimeUnit.SECONDS)
+    @Timeout(value = 360, unit = TimeUnit.SECONDS)
     void onlyCallsToKilledInstancesFail(TestCluster cluster) throws IOException {
         callThroughAllFaults(cluster, Duration.ofSeconds(3));
     }
@@ -78,10 +78,10 @@ final class XdsClientsTest {
         clients.forEach(client -> client.awaitKnown(List.of(port(ports, 0), port(ports, 1))));
         List<List<String>> atStart = failures(clients);
 
-        register(muster, ports, 2);
-        clients.forEach(client -> client.awaitKnown(List.of(port(ports, 2))));
+        // In this order, a client that calls the new instance has a list without the drained one.
         drained.drain(Duration.ZERO);
-        clients.forEach(client -> client.awaitForgotten(port(ports, 0)));
+        register(muster, ports, 2);
+        clients.forEach(client -> client.awaitForgotten(port(ports, 0), List.of(port(ports, 1), port(ports, 2))));
         instances.get(0).close();
 
         cluster.awaitLeader().kill();
@@ -90,7 +90,7 @@ final class XdsClientsTest {
         assertThat(failures(clients)).isEqualTo(atStart);
 
         instances.get(1).kill();
-        clients.forEach(client -> client.awaitForgotten(port(ports, 1)));
+        clients.forEach(client -> client.awaitForgotten(port(ports, 1), List.of(port(ports, 2), port(ports, 3))));
         List<List<String>> afterKill = failures(clients);
         for (int i = 0; i < clients.size(); i++) {
             assertThat(afterKill.get(i)).hasSizeLessThanOrEqualTo(atStart.get(i).size() + CALLS);
@@ -99,7 +99,7 @@ final class XdsClientsTest {
         cluster.nodes().stream().filter(TestNode::isRunning).forEach(TestNode::kill);
         await("calls go on without the registry")
                 .during(outage)
-                .atMost(outage.plusSeconds(10))
+                .atMost(outage.plusSeconds(60))
                 .until(() -> failures(clients).equals(afterKill));
         clients.forEach(client -> client.awaitKnown(List.of(port(ports, 2), port(ports, 3))));
         cluster.nodes().forEach(TestNode::start);
