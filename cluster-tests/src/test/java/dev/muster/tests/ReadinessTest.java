@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.Change;
+import dev.muster.client.MusterException;
 import dev.muster.client.NodeStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
@@ -19,6 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -69,18 +71,28 @@ final class ReadinessTest {
     @Tag("long")
     @Test
     void discoveryIsAnsweredFromTheMomentWhenANodeHasCaughtUp(TestCluster cluster) throws Exception {
+        ServiceInstance scraped = ServiceInstance.of("scraped", "a").endpoint("metrics", "10.0.0.1", 9100);
+        long written = cluster.client()
+                .writeDirect(Change.register(scraped))
+                .position()
+                .revision();
         TestNode leader = cluster.awaitLeader();
-        TestNode wiped = cluster.followers().get(0);
-        TestNode survivor = cluster.followers().get(1);
-        cluster.client()
-                .writeDirect(Change.register(ServiceInstance.of("scraped", "a").endpoint("metrics", "10.0.0.1", 9100)));
-        long committed = leader.status().commitIndex();
-        await().atMost(TIMEOUT).until(survivor::status, status -> status.ready() && status.appliedIndex() >= committed);
+        List<TestNode> followers =
+                cluster.nodes().stream().filter(node -> node != leader).toList();
+        TestNode wiped = followers.get(0);
+        TestNode survivor = followers.get(1);
+        await("the survivor has the instance")
+                .atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(MusterException.class)
+                .until(
+                        survivor::status,
+                        status -> status.ready() && status.position().revision() >= written);
 
         wiped.kill();
         leader.kill();
         await("the majority is lost")
                 .atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(MusterException.class)
                 .until(() -> !survivor.status().ready());
         assertThat(get(survivor, TARGETS).body())
                 .as("the first request to a node that had caught up")

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.console;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.muster.client.Change;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
+import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -52,5 +56,14 @@ final class ConsolePages {
         ConsoleTest.registerForOneSecond(node, "shown", "shown-2");
         ConsoleTest.send(node, "PUT", "/v1/keyspaces/shown", "{\"width\":128}");
         ConsoleTest.send(node, "POST", "/v1/keyspaces/shown/next", "{\"size\":10}");
+        // A page that is opened earlier loads its data again, and its links move.
+        MusterClient client = cluster.client();
+        await("shown-2 has expired").atMost(Duration.ofSeconds(60)).until(() -> !isListed(client, "shown-2"));
+    }
+
+    private static boolean isListed(MusterClient client, String id) {
+        return client.lookup("shown").instances().stream()
+                .map(ServiceInstance::id)
+                .anyMatch(id::equals);
     }
 }

@@ -12,6 +12,7 @@ import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** One follower and a client lose their connection to the leader, while the other follower still reaches it. */
@@ -39,8 +40,10 @@ final class UnreachableLeaderTest {
     void clientOfAFollowerThatLosesTheLeaderWritesThroughAnotherNode(TestCluster cluster) {
         Network network = cluster.network();
         TestNode leader = cluster.awaitLeader();
-        TestNode follower = cluster.followers().get(0);
-        TestNode other = cluster.followers().get(1);
+        List<TestNode> followers =
+                cluster.nodes().stream().filter(node -> node != leader).toList();
+        TestNode follower = followers.get(0);
+        TestNode other = followers.get(1);
         network.cutClients(leader);
         MusterClient client = connect(cluster, network.clientPort(follower).endpoint());
         Workload writers = cluster.startWriters(client, 2).awaitMore(100);

@@ -47,7 +47,7 @@ final class StandbyTest {
     private static final int REPLACED = 77;
 
     @Test
-    @Timeout(value = 3, unit = TimeUnit.MINUTES)
+    @Timeout(value = 6, unit = TimeUnit.MINUTES)
     void standbySiteHasTheFollowedRevisionsAndTheReturningSiteEnds() throws IOException {
         try (TestCluster first = TestCluster.named("standby-first")
                 .clusterName(CLUSTER)
@@ -140,11 +140,10 @@ final class StandbyTest {
 
     private static void assertReturningSiteEnds(TestCluster first, TestCluster second) throws IOException {
         Map<String, Long> before = data(first);
-        first.nodes().forEach(node -> {
+        // One at a time: a node that is too slow to get an answer within 3 s starts, and then writes to its log.
+        for (TestNode node : first.nodes()) {
             node.set("standby=" + endpoints(second));
             node.start();
-        });
-        for (TestNode node : first.nodes()) {
             assertThat(node.awaitExit(TIMEOUT).code()).as(node::logText).isEqualTo(REPLACED);
             assertThat(node.logText())
                     .contains("the standby site has taken over cluster " + CLUSTER, "muster recover FILE --data");
