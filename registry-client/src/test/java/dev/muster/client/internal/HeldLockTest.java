@@ -31,7 +31,7 @@ class HeldLockTest {
     private static final Duration TTL = Duration.ofSeconds(30);
 
     private final FakeNode node = new FakeNode();
-    private final TestClient muster = TestClient.withoutDiscovery(node);
+    private final TestClient muster = TestClient.withoutDiscovery(TestClient.LONG_TIMEOUT, node);
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private FakeWatch stream;
     private long watch;
@@ -62,6 +62,8 @@ class HeldLockTest {
         watch = stream.subscription().getWatch();
         stream.snapshot(watch, 4);
         lock = done(acquired);
+        // The lock sets its timers after the result is complete.
+        muster.loop.run(() -> {});
         var unused = lock.onLost(() -> lost.complete(null));
         assertThat(lock.isHeld()).isTrue();
         assertThat(lock.token()).isEqualTo((1L << 48) + 5);
@@ -157,6 +159,8 @@ class HeldLockTest {
         await().untilAsserted(() -> {
             assertThat(FakeNode.take(node.revokedLeases, "end of a lease")).isEqualTo(LEASE + 1);
         });
+        // The client revokes the old lease first, and records the end of the new one in its next task.
+        muster.loop.run(() -> {});
         muster.loop.skip(Duration.ofMinutes(50).minusMillis(1));
         assertThat(lock.isHeld()).isTrue();
         muster.loop.skip(Duration.ofMillis(1));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class SessionNodesTest {
     private final FakeNode node = new FakeNode();
     private final FakeNode other = new FakeNode();
-    private final TestClient muster = new TestClient(node, other);
+    private final TestClient muster = TestClient.withTimeout(TestClient.LONG_TIMEOUT, node, other);
 
     @AfterEach
     void close() {
@@ -162,15 +162,12 @@ class SessionNodesTest {
     void silentLeaderIsLeftForTheOneThatAnotherNodeNames() {
         CompletableFuture<WriteResult> write = muster.write("w");
         FakeSession first = node.nextSession();
+        first.keepsAlive = false;
         first.answerHello(11);
         Request sent = first.request();
         other.status = request ->
                 StatusResponse.newBuilder().setLeaderAddress(other.address()).build();
-        // The answer to the keep-alive may still be on its way until then.
-        await().until(() -> {
-            muster.loop.advance(SilentLeaderProbe.INTERVAL);
-            return !other.sessions.isEmpty();
-        });
+        muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, 0);
 
         FakeSession second = other.nextSession();
         second.answerHello(11);
@@ -191,7 +188,7 @@ class SessionNodesTest {
         first.answerHello(11);
         Request sent = first.request();
         await().until(() -> {
-            muster.loop.advance(SilentLeaderProbe.INTERVAL);
+            muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, 0);
             return probes.get() >= 10;
         });
         first.accept(sent, 100);
@@ -208,15 +205,16 @@ class SessionNodesTest {
                 StatusResponse.newBuilder().setLeaderAddress(node.address()).build();
         CompletableFuture<WriteResult> write = muster.write("w");
         FakeSession first = node.nextSession();
+        first.keepsAlive = false;
         first.answerHello(11, node.address(), FakeSession.EPOCH);
         Request sent = first.request();
 
-        assertSentAgainAfterSilence(sent, write, node.address());
+        assertSentAgainAfterSilence(sent, write, node.address(), 1);
         node.status = other.status;
         never.complete(StatusResponse.getDefaultInstance());
         await("the session returns to the leader").until(() -> {
             muster.loop.advance(TestClient.TTL.dividedBy(30));
-            return !node.sessions.isEmpty();
+            return muster.calls.streams() >= 3;
         });
         assertThat(node.nextSession().answerHello(11).getGeneration()).isEqualTo(3);
     }
@@ -229,18 +227,20 @@ class SessionNodesTest {
         other.status = node.status;
         CompletableFuture<WriteResult> write = muster.write("w");
         FakeSession first = node.nextSession();
+        first.keepsAlive = false;
         first.answerHello(11, leader, FakeSession.EPOCH);
         Request sent = first.request();
 
-        assertSentAgainAfterSilence(sent, write, leader);
+        assertSentAgainAfterSilence(sent, write, leader, 0);
     }
 
-    private void assertSentAgainAfterSilence(Request sent, CompletableFuture<WriteResult> write, String leader) {
+    private void assertSentAgainAfterSilence(
+            Request sent, CompletableFuture<WriteResult> write, String leader, int hangingCalls) {
         AtomicInteger intervals = new AtomicInteger();
         await().until(() -> {
-            muster.loop.advance(SilentLeaderProbe.INTERVAL);
+            muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, hangingCalls);
             intervals.incrementAndGet();
-            return !other.sessions.isEmpty();
+            return muster.calls.streams() >= 2;
         });
         assertThat(SilentLeaderProbe.INTERVAL.multipliedBy(intervals.get()))
                 .isGreaterThanOrEqualTo(SilentLeaderProbe.MIN_PATIENCE)

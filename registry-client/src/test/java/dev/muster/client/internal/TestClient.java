@@ -24,6 +24,9 @@ final class TestClient implements AutoCloseable {
     static final Duration TTL = Duration.ofSeconds(9);
     static final Duration TIMEOUT = Duration.ofSeconds(4);
 
+    /** The deadlines of unary calls pass in real time. No pause of a busy machine is as long as this timeout. */
+    static final Duration LONG_TIMEOUT = Duration.ofSeconds(20);
+
     /** The clock runs a little faster than real time, so that answers still arrive before their deadlines. */
     private static final Duration STEP = Duration.ofMillis(25);
 
@@ -34,7 +37,9 @@ final class TestClient implements AutoCloseable {
     private static final RandomGenerator NO_PAUSE = () -> 0;
 
     final ManualEventLoop loop = new ManualEventLoop();
+    final CallCounter calls = new CallCounter();
     final GrpcClient client;
+    private final Duration timeout;
 
     TestClient(FakeNode... nodes) {
         this(Optional.empty(), nodes);
@@ -42,21 +47,46 @@ final class TestClient implements AutoCloseable {
 
     /** Creates a client that stores the lists of its views in this folder. */
     TestClient(Optional<Path> diskCache, FakeNode... nodes) {
-        this(diskCache, true, nodes);
+        this(diskCache, true, TIMEOUT, nodes);
     }
 
-    private TestClient(Optional<Path> diskCache, boolean discovery, FakeNode... nodes) {
+    private TestClient(Optional<Path> diskCache, boolean discovery, Duration timeout, FakeNode... nodes) {
+        this.timeout = timeout;
         List<String> endpoints = Arrays.stream(nodes).map(FakeNode::address).toList();
         client = new GrpcClient(
-                new ClientOptions(endpoints, "test", "default", TTL, TIMEOUT, diskCache, discovery),
+                new ClientOptions(endpoints, "test", "default", TTL, timeout, diskCache, discovery),
                 loop,
                 NO_PAUSE,
-                address -> ChannelFactory.connect(address, 0, Optional.empty(), GROUP, List.of()));
+                address -> ChannelFactory.connect(address, 0, Optional.empty(), GROUP, List.of(calls)));
     }
 
     /** Creates a client that uses only these nodes. */
     static TestClient withoutDiscovery(FakeNode... nodes) {
-        return new TestClient(Optional.empty(), false, nodes);
+        return withoutDiscovery(TIMEOUT, nodes);
+    }
+
+    /** Creates a client with this request timeout that uses only these nodes. */
+    static TestClient withoutDiscovery(Duration timeout, FakeNode... nodes) {
+        return new TestClient(Optional.empty(), false, timeout, nodes);
+    }
+
+    /** Creates a client with this request timeout. */
+    static TestClient withTimeout(Duration timeout, FakeNode... nodes) {
+        return new TestClient(Optional.empty(), true, timeout, nodes);
+    }
+
+    /**
+     * Advances the clock, and waits until the client has acted on the answers to its unary calls. A node that is slow
+     * in real time is thus not slow on this clock.
+     *
+     * @param hanging the number of calls that the nodes do not answer
+     */
+    void advanceAndAwaitAnswers(Duration time, int hanging) {
+        loop.advance(time);
+        await().pollInterval(POLL).until(() -> calls.unanswered() <= hanging);
+        // One task processes an answer, and another one opens the next stream.
+        loop.run(() -> {});
+        loop.run(() -> {});
     }
 
     /** Advances the clock until the client knows exactly these nodes. */
@@ -85,7 +115,7 @@ final class TestClient implements AutoCloseable {
     public void close() {
         CompletableFuture<Void> closing = CompletableFuture.runAsync(client::close);
         await().until(() -> {
-            loop.advance(TIMEOUT);
+            loop.advance(timeout);
             return closing.isDone();
         });
         closing.join();

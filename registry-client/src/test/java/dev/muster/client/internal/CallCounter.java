@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Counts calls at the client. A node sees them later, and does not know when its answers have arrived. Thread-safe. */
+final class CallCounter implements ClientInterceptor {
+    private final AtomicInteger streams = new AtomicInteger();
+    private final AtomicInteger unanswered = new AtomicInteger();
+
+    /** The number of streams that the client has begun. */
+    int streams() {
+        return streams.get();
+    }
+
+    /** The number of unary calls whose end the client has not received. */
+    int unanswered() {
+        return unanswered.get();
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        ClientCall<Q, R> call = next.newCall(method, options);
+        if (method.getType() != MethodDescriptor.MethodType.UNARY) {
+            streams.incrementAndGet();
+            return call;
+        }
+        return new SimpleForwardingClientCall<Q, R>(call) {
+            @Override
+            public void start(ClientCall.Listener<R> listener, Metadata headers) {
+                unanswered.incrementAndGet();
+                super.start(counting(listener), headers);
+            }
+        };
+    }
+
+    private <R> ClientCall.Listener<R> counting(ClientCall.Listener<R> listener) {
+        return new SimpleForwardingClientCallListener<R>(listener) {
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                super.onClose(status, trailers);
+                unanswered.decrementAndGet();
+            }
+        };
+    }
+}
