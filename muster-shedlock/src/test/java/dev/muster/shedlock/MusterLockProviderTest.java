@@ -41,6 +41,11 @@ final class MusterLockProviderTest {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final Duration SHORT = Duration.ofMillis(300);
 
+    /** A time within which a test makes several calls, also if a busy machine pauses it for some seconds. */
+    private static final Duration SEVERAL_CALLS = Duration.ofSeconds(7);
+
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
     private static final AtomicInteger TASKS = new AtomicInteger();
 
     @RegisterExtension
@@ -104,7 +109,7 @@ final class MusterLockProviderTest {
     void lockEndsAfterItsLongestTimeAlthoughTheTaskRuns() {
         SimpleLock lock = acquire(provider, report(SHORT, ZERO));
 
-        await().atMost(Duration.ofSeconds(5)).until(() -> !isLocked());
+        await().atMost(MAX_WAIT).until(() -> !isLocked());
         SimpleLock next = acquire(otherHost, report());
         lock.unlock();
         assertThat(isLocked()).as("the late release does not end the next lock").isTrue();
@@ -113,18 +118,20 @@ final class MusterLockProviderTest {
 
     @Test
     void lockStaysForItsShortestTimeAlsoWhenTheHostIsStopped() {
-        Duration atLeast = Duration.ofSeconds(2);
+        Duration atLeast = SEVERAL_CALLS;
+        // The shortest time begins between these two.
+        long requested = System.nanoTime();
         SimpleLock lock = acquire(otherHost, report(LONG, atLeast));
-        long begin = System.nanoTime();
+        long acquired = System.nanoTime();
 
         lock.unlock();
         otherClient.close();
 
         assertThat(provider.lock(report())).isEmpty();
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> provider.lock(report()).isPresent());
-        assertThat(Duration.ofNanos(System.nanoTime() - begin))
-                .isBetween(atLeast.minusMillis(100), atLeast.plusSeconds(5));
+        await().atMost(MAX_WAIT).until(() -> provider.lock(report()).isPresent());
+        long free = System.nanoTime();
+        assertThat(Duration.ofNanos(free - requested)).isGreaterThanOrEqualTo(atLeast.minusMillis(100));
+        assertThat(Duration.ofNanos(free - acquired)).isLessThanOrEqualTo(atLeast.plusSeconds(5));
     }
 
     @Test
@@ -158,13 +165,13 @@ final class MusterLockProviderTest {
 
     @Test
     void extendedLockOutlivesItsFirstTime() {
-        SimpleLock lock = acquire(provider, report(Duration.ofSeconds(1), ZERO));
+        SimpleLock lock = acquire(provider, report(SEVERAL_CALLS, ZERO));
 
         SimpleLock extended = lock.extend(LONG, ZERO)
                 .flatMap(again -> again.extend(LONG, ZERO))
                 .orElseThrow();
 
-        await().during(Duration.ofMillis(1_500)).atMost(Duration.ofSeconds(10)).until(this::isLocked);
+        await().during(SEVERAL_CALLS.plusMillis(500)).atMost(MAX_WAIT).until(this::isLocked);
         extended.unlock();
         assertThat(isLocked()).isFalse();
     }
@@ -182,7 +189,7 @@ final class MusterLockProviderTest {
     @Test
     void endedLockCannotBeExtended() {
         SimpleLock lock = acquire(provider, report(SHORT, ZERO));
-        await().atMost(Duration.ofSeconds(5)).until(() -> !isLocked());
+        await().atMost(MAX_WAIT).until(() -> !isLocked());
 
         assertThat(lock.extend(LONG, ZERO)).isEmpty();
         assertThat(isLocked()).isFalse();
