@@ -11,6 +11,7 @@ import dev.muster.junit.MusterExtension;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,10 @@ final class LeaderInitiatorTest {
     private final String role = "scheduler-" + ROLES.incrementAndGet();
 
     private final List<String> events = new CopyOnWriteArrayList<>();
+
+    /** Spring releases the lock before it calls {@code onRevoked}, so the next leader waits for that call. */
+    private final Semaphore term = new Semaphore(1);
+
     private final MusterClient otherClient = MusterClient.connect(muster.endpoint());
     private final LockRegistryLeaderInitiator first = initiator("first", muster.client());
     private final LockRegistryLeaderInitiator second = initiator("second", otherClient);
@@ -43,12 +48,14 @@ final class LeaderInitiatorTest {
                 new MusterLockRegistry(client, "billing"), new DefaultCandidate(name, role) {
                     @Override
                     public void onGranted(Context context) {
+                        term.acquireUninterruptibly();
                         events.add(name + " granted");
                     }
 
                     @Override
                     public void onRevoked(Context context) {
                         events.add(name + " revoked");
+                        term.release();
                     }
                 });
         initiator.setApplicationEventPublisher(event -> {});
@@ -85,6 +92,7 @@ final class LeaderInitiatorTest {
             return first.getContext().isLeader();
         });
 
+        await().atMost(SOON).until(() -> events.size() >= 4);
         assertThat(events).startsWith("first granted", "first revoked", "second granted", "second revoked");
     }
 
