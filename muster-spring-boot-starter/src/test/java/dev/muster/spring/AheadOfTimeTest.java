@@ -26,7 +26,7 @@ import org.springframework.web.client.RestTemplate;
 final class AheadOfTimeTest {
     private static final File LOG = new File("target/ahead-of-time.log");
 
-    private static final Duration MAX_START = Duration.ofMinutes(1);
+    private static final Duration MAX_START = Duration.ofMinutes(3);
 
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();

@@ -27,6 +27,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.web.client.RestTemplate;
 
 /** Checks that the health of an application shows its registration, and decides whether callers find it. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -94,6 +95,9 @@ final class HealthTest {
                 "--management.endpoint.health.show-details=always",
                 "--spring.cloud.discovery.client.health-indicator.use-services-query=" + listsServices);
         muster.await("orders", 1);
+        // The first request initializes the servlet, which must not count as time of the health check.
+        String links = "http://127.0.0.1:" + Applications.port(application) + "/actuator";
+        assertThat(new RestTemplate().getForObject(links, String.class)).contains("health");
         muster.stop();
         await().until(() -> application.getBean(MusterClient.class).problem().isPresent());
 

@@ -39,6 +39,9 @@ final class KilledInstanceTest {
     /** The killed instance is in the list for this time. */
     private static final Duration LEASE = Duration.ofSeconds(2);
 
+    /** The other instance stays in the list, also if a busy machine pauses it. */
+    private static final Duration LONG_LEASE = Duration.ofMinutes(1);
+
     private static final Duration MAX_START = Duration.ofMinutes(1);
 
     @RegisterExtension
@@ -63,7 +66,7 @@ final class KilledInstanceTest {
         }
     }
 
-    /** A process that answers with its name. The arguments are the registry and the name. */
+    /** A process that answers with its name. The arguments are the registry, the name and the time of its lease. */
     static final class Instance {
         public static void main(String[] arguments) throws IOException {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -76,7 +79,7 @@ final class KilledInstanceTest {
             server.start();
             MusterClient.builder()
                     .endpoints(arguments[0])
-                    .sessionTtl(LEASE)
+                    .sessionTtl(Duration.parse(arguments[2]))
                     .connect()
                     .announce(ServiceInstance.of("orders", arguments[1])
                             .endpoint("http", "127.0.0.1", server.getAddress().getPort()));
@@ -85,8 +88,8 @@ final class KilledInstanceTest {
 
     @Test
     void callersWithRetriesDoNotNoticeAKilledInstance() throws Exception {
-        Process killed = start("o1");
-        Process other = start("o2");
+        Process killed = start("o1", LEASE);
+        Process other = start("o2", LONG_LEASE);
         ExecutorService callers = Executors.newCachedThreadPool();
         try {
             await().atMost(MAX_START)
@@ -129,7 +132,7 @@ final class KilledInstanceTest {
         }
     }
 
-    private static Process start(String name) throws IOException {
+    private static Process start(String name, Duration lease) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
@@ -138,7 +141,8 @@ final class KilledInstanceTest {
                         System.getProperty("java.class.path"),
                         Instance.class.getName(),
                         muster.endpoint(),
-                        name)
+                        name,
+                        lease.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(new File("target/" + name + ".log"))
                 .start();

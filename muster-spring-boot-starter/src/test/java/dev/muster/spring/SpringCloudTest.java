@@ -182,10 +182,10 @@ final class SpringCloudTest {
         muster.stop();
         await().atMost(Duration.ofSeconds(5))
                 .until(() -> discovery.getServices().contains("orders"));
-        // Only the first call waits for the registry.
-        await().atMost(Duration.ofSeconds(5))
+        // Only the first call waits for the registry. Otherwise, each one would take a second.
+        await().atMost(Duration.ofSeconds(20))
                 .until(() ->
-                        Stream.generate(discovery::getServices).limit(20).allMatch(names -> names.contains("orders")));
+                        Stream.generate(discovery::getServices).limit(80).allMatch(names -> names.contains("orders")));
     }
 
     @Test

@@ -18,7 +18,8 @@ final class Browser implements AutoCloseable {
     private static final List<String> PAGES =
             List.of("/route/feign", "/route/rest", "/route/web", "/shop/feign", "/shop/rest", "/shop/web");
 
-    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+    /** The first request to a new instance creates its load balancer and its HTTP client. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
