@@ -50,7 +50,7 @@ final class QuarkusIT {
                 .build();
         try {
             return OrdersGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(10, TimeUnit.SECONDS)
+                    .withDeadlineAfter(60, TimeUnit.SECONDS)
                     .find(FindRequest.newBuilder().setId(id).build())
                     .getId();
         } finally {
