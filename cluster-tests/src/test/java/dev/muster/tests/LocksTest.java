@@ -141,14 +141,14 @@ final class LocksTest {
         long token = held.token();
 
         long before = System.nanoTime();
-        held.keepFor(Duration.ofSeconds(2));
+        held.keepFor(Duration.ofSeconds(6));
         first.close();
 
         assertThat(second.locks())
                 .singleElement()
                 .satisfies(holder -> assertThat(holder.token()).isEqualTo(token));
         assertThat(second.lock("jobs", SOON).token()).isGreaterThan(token);
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofSeconds(2));
+        assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofSeconds(6));
     }
 
     /** The delay of waiting clients grows with the number of watches, so it is short here. */
@@ -186,15 +186,19 @@ final class LocksTest {
     void fewOfManyWaitingClientsTryWhenALockIsReleased() {
         MusterLock held = first.lock("jobs", Duration.ZERO);
         List<CompletableFuture<MusterLock>> waiting = IntStream.range(0, 1_000)
-                .mapToObj(i -> second.lockAsync(LockRequest.of("jobs").maxWait(SOON)))
+                .mapToObj(i -> second.lockAsync(LockRequest.of("jobs").maxWait(Duration.ofMinutes(1))))
                 .toList();
         await().atMost(SOON).until(() -> watches() > 1_000);
         long before = grantedLeases();
 
+        long released = System.nanoTime();
         held.close();
 
         CompletableFuture.anyOf(waiting.toArray(CompletableFuture[]::new)).join();
-        assertThat(grantedLeases() - before).isBetween(1L, 100L);
+        long tries = grantedLeases() - before;
+        // The tries are spread over 10 s, and go on until the client has seen the new holder.
+        long due = Duration.ofNanos(System.nanoTime() - released).toMillis() / 10;
+        assertThat(tries).isBetween(1L, 50 + due);
         waiting.forEach(each -> each.cancel(false));
     }
 
@@ -208,12 +212,14 @@ final class LocksTest {
     void anotherCandidateIsElectedWhenTheLeaderResigns() {
         Queue<String> events = new ConcurrentLinkedQueue<>();
         Election leader = first.elect("billing", candidate("first", events));
-        await().atMost(SOON).until(leader::isLeader);
+        await().atMost(SOON).until(() -> events.contains("first elected"));
+        assertThat(leader.isLeader()).isTrue();
         Election follower = second.elect("billing", candidate("second", events));
 
         assertThat(follower.isLeader()).isFalse();
         leader.close();
-        await().atMost(SOON).until(follower::isLeader);
+        await().atMost(SOON).until(() -> events.contains("second elected"));
+        assertThat(follower.isLeader()).isTrue();
 
         second.locks()
                 .map(LockHolder::lock)

@@ -9,7 +9,10 @@ public interface Election extends AutoCloseable {
     /** Returns the name of the election. */
     String name();
 
-    /** Returns whether this process certainly leads, see {@link MusterLock#isHeld}. */
+    /**
+     * Returns whether this process certainly leads, see {@link MusterLock#isHeld}. Becomes true immediately before
+     * {@link Candidate#onElected} is called.
+     */
     boolean isLeader();
 
     /**

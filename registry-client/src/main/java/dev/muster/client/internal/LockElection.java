@@ -32,6 +32,8 @@ final class LockElection implements Election {
     private volatile boolean closed;
     private volatile @Nullable CompletableFuture<MusterLock> attempt;
     private volatile @Nullable MusterLock lock;
+    /** The last lock for which the candidate is told that it leads. */
+    private volatile @Nullable MusterLock announced;
     /** Confined to the event loop. */
     private String lastProblem = "";
 
@@ -60,7 +62,7 @@ final class LockElection implements Election {
 
     @Override
     public boolean isLeader() {
-        MusterLock current = lock;
+        MusterLock current = announced;
         return current != null && current.isHeld();
     }
 
@@ -144,6 +146,7 @@ final class LockElection implements Election {
                 lost.complete(null);
             }
         });
+        announced = acquired;
         candidate.onElected(acquired.token());
     }
 }
