@@ -39,6 +39,9 @@ public final class ApplicationRegistration
     /** The status that readiness or an operator has set last. With {@code UP}, the health decides. */
     private InstanceStatus requested = InstanceStatus.UP;
 
+    private CompletableFuture<Void> lastUpdate = CompletableFuture.completedFuture(null);
+    private InstanceStatus shownBeforeUpdate = InstanceStatus.UP;
+
     private @Nullable Registration registration;
     private volatile boolean ready;
     private volatile boolean running;
@@ -127,9 +130,13 @@ public final class ApplicationRegistration
     synchronized void setHealth(InstanceStatus status) {
         InstanceStatus before = status();
         health = status;
-        if (status() != before
-                && registration != null
-                && registration.instance().status() == before) {
+        if (status() == before || registration == null) {
+            return;
+        }
+        // The registration shows an update only after a moment.
+        boolean sending = !lastUpdate.isDone();
+        InstanceStatus shown = registration.instance().status();
+        if (shown == before || (sending && shown == shownBeforeUpdate)) {
             sendStatus();
         }
     }
@@ -149,7 +156,8 @@ public final class ApplicationRegistration
 
     private void sendStatus() {
         if (registration != null && !registration.state().isFinal()) {
-            var unused = registration.updateAsync(InstanceUpdate.none().status(status()));
+            shownBeforeUpdate = registration.instance().status();
+            lastUpdate = registration.updateAsync(InstanceUpdate.none().status(status()));
         }
     }
 

@@ -65,6 +65,22 @@ final class HealthTest {
     }
 
     @Test
+    void theLastOfTwoQuickChangesOfTheHealthStays() {
+        ApplicationRegistration application =
+                applications.run(Application.class, "orders").getBean(ApplicationRegistration.class);
+        muster.await("orders", 1);
+
+        for (int i = 1; i <= 20; i++) {
+            application.setHealth(InstanceStatus.DOWN);
+            application.setHealth(InstanceStatus.UP);
+            // The registry applies updates in their order.
+            application.current().orElseThrow().update(InstanceUpdate.none().weight(i));
+
+            assertThat(statuses()).containsExactly(InstanceStatus.UP);
+        }
+    }
+
+    @Test
     void anApplicationServesOnlyIfBothItsHealthAndItsOperatorSaySo() {
         ApplicationRegistration application =
                 applications.run(Application.class, "orders").getBean(ApplicationRegistration.class);
