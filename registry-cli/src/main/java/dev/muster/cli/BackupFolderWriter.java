@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
  * {@link BackupRegistration} and the {@link ContactRecorder}. One thread receives, and another one may stop it.
  */
 final class BackupFolderWriter implements Backups.Follower {
-    private static final Duration UNLIMITED = Duration.ofDays(36_500);
     private static final Duration PRINT_INTERVAL = Duration.ofSeconds(1);
     private static final Columns<Lag> COLUMNS = Columns.<Lag>none()
             .number("REVISION", lag -> Long.toUnsignedString(lag.durable()))
@@ -73,7 +72,7 @@ final class BackupFolderWriter implements Backups.Follower {
             thread.start();
         });
         try {
-            context.stop().await(received, UNLIMITED);
+            context.stop().await(received, StopSignal.UNLIMITED);
         } finally {
             stop();
         }

@@ -4,6 +4,7 @@ package dev.muster.cli;
 import dev.muster.backup.BackupException;
 import dev.muster.client.MusterException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletionException;
 
 /** Maps every exception to an exit code and a one-line message. Stateless. */
 final class ErrorMapper {
@@ -11,6 +12,9 @@ final class ErrorMapper {
 
     /** Returns the exit code and the message of an exception. */
     static CliException toCliException(Throwable failure) {
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return toCliException(failure.getCause());
+        }
         if (failure instanceof CliException cliException) {
             return cliException;
         }

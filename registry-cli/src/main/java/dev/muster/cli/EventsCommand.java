@@ -18,8 +18,6 @@ import picocli.CommandLine.Option;
 /** {@code muster events}: lists past events and prints new ones. */
 @Command(name = "events", header = "Shows the event log of the registry.")
 final class EventsCommand {
-    private static final Duration UNLIMITED = Duration.ofDays(36_500);
-
     private final Context context;
 
     EventsCommand(Context context) {
@@ -79,7 +77,10 @@ final class EventsCommand {
         }
         EventQuery query = options.toQuery(context.settings().namespace());
         return context.withClient(client -> new EventTailPrinter(context, client.events())
-                        .run(query, count == null ? Long.MAX_VALUE : count, length == null ? UNLIMITED : length))
+                        .run(
+                                query,
+                                count == null ? Long.MAX_VALUE : count,
+                                length == null ? StopSignal.UNLIMITED : length))
                 .number();
     }
 }

@@ -22,8 +22,6 @@ import java.util.concurrent.CompletableFuture;
 final class HeldRegistration {
     static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
-    private static final Duration UNLIMITED = Duration.ofDays(36_500);
-
     private final Context context;
     private final MusterClient client;
     private final Output output;
@@ -43,17 +41,31 @@ final class HeldRegistration {
     ExitCode run(ServiceInstance instance) {
         InstanceKey key = InstanceKey.of(context.settings().namespaceOrDefault(), instance.service(), instance.id());
         CompletableFuture<State> end = new CompletableFuture<>();
+        boolean confirmed;
         try (Registration registration = client.register(instance)) {
             printRegistered(key, registration.incarnation());
             Subscription states = registration.onState(state -> onStateChange(key, state, end));
-            context.stop().await(end, UNLIMITED);
+            context.stop().await(end, StopSignal.UNLIMITED);
             states.close();
             if (end.isDone()) {
                 throw endException(key, registration, end.join());
             }
+            confirmed = deregister(registration);
         }
-        output.talk("deregistered " + key);
+        output.talk(
+                confirmed
+                        ? "deregistered " + key
+                        : "no node has confirmed the deregistration of " + key
+                                + "; the instance is removed at the latest when its lease expires");
         return ExitCode.OK;
+    }
+
+    /** Returns whether a node has answered. {@link Registration#close} also returns without a session, or after the timeout. */
+    private boolean deregister(Registration registration) {
+        boolean registered = registration.state() == State.REGISTERED;
+        Deadline deadline = context.deadline(context.settings().timeout());
+        registration.close();
+        return registered && client.problem().isEmpty() && !deadline.isExpired();
     }
 
     private void printRegistered(InstanceKey key, long incarnation) {

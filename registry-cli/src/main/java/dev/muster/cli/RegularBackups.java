@@ -24,7 +24,6 @@ final class RegularBackups {
     /** The computer can sleep, and its clock can be changed, while this process waits for the next backup. */
     private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofMinutes(1);
 
-    private static final Duration UNLIMITED = Duration.ofDays(36_500);
     /** How long an interrupted round may take to delete its temporary files. */
     private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -99,7 +98,7 @@ final class RegularBackups {
                     + "; check whether the disk of this folder hangs";
             context.output().talk(now() + " " + problem);
             registration.report(new Result(newest, problem));
-            awaitStopOr(result, UNLIMITED);
+            awaitStopOr(result, StopSignal.UNLIMITED);
         }
         if (!result.isDone()) {
             return true;

@@ -33,7 +33,6 @@ final class ServicesCommand {
                     + "node that answers. Default: linearizable";
     private static final String AT_HELP = "Shows the state at this revision, this duration ago, or at a time such as "
             + "2026-11-22T03:00:00Z. The retained events limit how far back.";
-    private static final Duration UNLIMITED = Duration.ofDays(36_500);
 
     private final Context context;
 
@@ -186,7 +185,10 @@ final class ServicesCommand {
             throw new CliException(ExitCode.INVALID, "--count: " + count + " (expected: 1 or more)");
         }
         return context.withClient(client -> new ServiceWatchPrinter(context, client)
-                        .run(service, count == null ? Long.MAX_VALUE : count, length == null ? UNLIMITED : length))
+                        .run(
+                                service,
+                                count == null ? Long.MAX_VALUE : count,
+                                length == null ? StopSignal.UNLIMITED : length))
                 .number();
     }
 

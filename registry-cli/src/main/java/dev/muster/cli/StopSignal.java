@@ -13,6 +13,9 @@ import java.util.function.Consumer;
  * {@link #await}, cleans up and returns its own exit code. The signal ends all other commands immediately. Thread-safe.
  */
 final class StopSignal {
+    /** The timeout of a wait that has none. It fits into a number of nanoseconds. */
+    static final Duration UNLIMITED = Duration.ofDays(36_500);
+
     private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(15);
 
     private final CompletableFuture<Void> requested = new CompletableFuture<>();

@@ -7,6 +7,7 @@ import dev.muster.cli.Shell.Run;
 import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.LookupQuery;
+import dev.muster.client.MusterException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +50,16 @@ final class BenchCommandTest {
                 .filter(kind::isInstance)
                 .map(change -> ((Change) change).key())
                 .toList();
+    }
+
+    @Test
+    void unreachableRegistryIsReportedAsSuch() {
+        shell.muster.refusal = FakeMuster.refused(MusterException.Reason.UNAVAILABLE, "no answer from the registry");
+
+        Run run = shell.run("bench");
+
+        assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE.number());
+        assertThat(run.talk()).contains("no answer from the registry").doesNotContain("defect");
     }
 
     @Test

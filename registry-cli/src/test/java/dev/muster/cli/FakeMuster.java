@@ -146,7 +146,7 @@ final class FakeMuster implements MusterClient {
 
     @Override
     public CompletableFuture<WriteResult> writeAsync(Change change) {
-        return CompletableFuture.completedFuture(writeDirect(change));
+        return CompletableFuture.supplyAsync(() -> writeDirect(change), Runnable::run);
     }
 
     @Override

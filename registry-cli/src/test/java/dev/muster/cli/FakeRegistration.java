@@ -17,6 +17,7 @@ final class FakeRegistration implements Registration {
     final CompletableFuture<Consumer<State>> listener = new CompletableFuture<>();
     final List<InstanceUpdate> updates = new CopyOnWriteArrayList<>();
     volatile boolean closed;
+    volatile Runnable whileClosing = () -> {};
 
     private final ServiceInstance instance;
     private volatile State state = State.REGISTERED;
@@ -76,6 +77,7 @@ final class FakeRegistration implements Registration {
 
     @Override
     public void close() {
+        whileClosing.run();
         closed = true;
     }
 }

@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 final class HoldTest {
+    private static final String NOT_CONFIRMED = "no node has confirmed the deregistration of default/orders/orders-1;"
+            + " the instance is removed at the latest when its lease expires\n";
+
     private final Shell shell = new Shell();
 
     @Test
@@ -31,6 +34,26 @@ final class HoldTest {
                 .isEqualTo("holding default/orders/orders-1 until Ctrl-C\nderegistered default/orders/orders-1\n");
         assertThat(shell.muster.sessionTtl).isEqualTo(Duration.ofSeconds(3));
         assertThat(shell.muster.closed).isTrue();
+    }
+
+    @Test
+    void deregistrationWithoutASessionIsNotReportedAsDone() {
+        CompletableFuture<Run> running = hold();
+        registered().become(State.REGISTERING);
+
+        shell.stop.request();
+
+        assertThat(running.join().talk()).endsWith(NOT_CONFIRMED).doesNotContain("deregistered");
+    }
+
+    @Test
+    void deregistrationWithoutAnAnswerIsNotReportedAsDone() {
+        CompletableFuture<Run> running = hold("--timeout", "5s");
+        registered().whileClosing = () -> shell.skippedNanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
+
+        shell.stop.request();
+
+        assertThat(running.join().talk()).endsWith(NOT_CONFIRMED).doesNotContain("deregistered");
     }
 
     @Test

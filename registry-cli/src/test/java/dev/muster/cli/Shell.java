@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Runs commands for a test, with a fake client and its own environment variables, and captures the output. Not
@@ -17,6 +18,10 @@ final class Shell {
     final Map<String, String> environment = new HashMap<>(Map.of("MUSTER_CONFIG", "none.yaml"));
 
     final StopSignal stop = new StopSignal();
+
+    /** How far the clock of the commands is ahead. */
+    final AtomicLong skippedNanos = new AtomicLong();
+
     final StringWriter data = new StringWriter();
     final StringWriter talk = new StringWriter();
 
@@ -25,7 +30,9 @@ final class Shell {
         data.getBuffer().setLength(0);
         talk.getBuffer().setLength(0);
         Console console = new Console(new PrintWriter(data), new PrintWriter(talk));
-        int exitCode = new Program(environment, console, muster::connect, stop, System::nanoTime).run(arguments);
+        int exitCode = new Program(
+                        environment, console, muster::connect, stop, () -> System.nanoTime() + skippedNanos.get())
+                .run(arguments);
         return new Run(exitCode, data.toString(), talk.toString());
     }
 
