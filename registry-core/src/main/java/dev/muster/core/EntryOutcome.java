@@ -4,6 +4,7 @@ package dev.muster.core;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.wire.WireWriter;
 import dev.muster.internal.v1.Command;
@@ -31,13 +32,16 @@ public final class EntryOutcome {
      * @throws UnknownLevelException if a command activates a feature level that this version does not support
      */
     public static EntryOutcome of(RegistryState initial, EncodedCommands commands) throws IOException {
-        CodedInputStream in = CodedInputStream.newInstance(commands.bytes, commands.from, commands.to - commands.from);
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(
+                        commands.bytes, commands.from, commands.to - commands.from)
+                .newCodedInput();
+        in.enableAliasing(true);
         WireWriter writer = new WireWriter();
         RegistryState state = initial;
         List<CommandResult> results = new ArrayList<>(commands.count);
         List<EventRecord> events = new ArrayList<>(commands.count);
         for (int i = 0; i < commands.count; i++) {
-            Command command = in.readMessage(Command.parser(), ExtensionRegistryLite.getEmptyRegistry());
+            Command command = read(in);
             int level = command.getRaiseFeatureLevel().getLevel();
             if (level > Limits.FEATURE_LEVEL) {
                 throw new UnknownLevelException(level);
@@ -51,6 +55,13 @@ public final class EntryOutcome {
             throw new InvalidProtocolBufferException("more bytes than " + commands.count + " commands");
         }
         return new EntryOutcome(state, results, events);
+    }
+
+    /** Reads the next command. Its fields with bytes refer to the entry, unless the state keeps them. */
+    private static Command read(CodedInputStream in) throws IOException {
+        Command command = in.readMessage(Command.parser(), ExtensionRegistryLite.getEmptyRegistry());
+        // The hash of a token would keep the whole entry in memory. The catalog copies instances itself.
+        return command.hasChangeAccess() ? Command.parseFrom(command.toByteArray()) : command;
     }
 
     public RegistryState state() {

@@ -3,10 +3,13 @@ package dev.muster.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.internal.v1.Command;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -52,6 +55,24 @@ final class EntryOutcomeTest {
             }
             RegistryInvariants.check(together);
         }
+    }
+
+    @Test
+    void stateKeepsNoReferenceToTheEntry() throws Exception {
+        RegistryState state = restrictAccess(Registry.apply(
+                        RegistryState.empty(), Commands.genesis(new RandomRegistrations(new Random(0)).settings(), 2))
+                .state());
+        Command addToken = TranscriptLanguage.parse(state, "token app second as=admin");
+        ByteString hash =
+                addToken.getChangeAccess().getAddCredential().getCredential().getTokenHash();
+        byte[] entry = EntryCodec.encode(CLUSTER, GROUP, List.of(addToken)).toByteArray();
+
+        RegistryState next = EntryOutcome.of(state, EntryCodec.locateCommands(CLUSTER, GROUP, ByteBuffer.wrap(entry)))
+                .state();
+        Arrays.fill(entry, (byte) 0);
+
+        assertThat(next.access().identityOfToken(hash).credential().getTokenHash())
+                .isEqualTo(hash);
     }
 
     private static RegistryState restrictAccess(RegistryState state) {
