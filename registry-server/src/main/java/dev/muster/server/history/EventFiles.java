@@ -4,6 +4,7 @@ package dev.muster.server.history;
 import dev.muster.core.event.EventRecord;
 import dev.muster.v1.Event;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * either returned as it was written, or missing. Not thread-safe.
  */
 final class EventFiles {
-    /** The approximate maximum size of one write, and of the buffer for it. */
-    private static final long MAX_WRITE_BYTES = 1 << 20;
+    /** A write ends with the record that reaches this size. */
+    private static final int MAX_WRITE_BYTES = 256 * 1024;
 
     private static final Pattern NAME = Pattern.compile("(\\d{1,19})\\.events");
 
@@ -36,6 +37,8 @@ final class EventFiles {
     private final Consumer<String> report;
     private final NavigableMap<Long, Segment> segments = new TreeMap<>();
     private final Set<Segment> unsynced = new HashSet<>();
+    private final ByteBuffer writeBuffer =
+            ByteBuffer.allocate(MAX_WRITE_BYTES + Segment.RECORD_HEADER_BYTES + Segment.MAX_EVENT_BYTES);
     private long unsyncedEvents;
 
     private EventFiles(Path folder, long epoch, Retention retention, Consumer<String> report) {
@@ -238,7 +241,7 @@ final class EventFiles {
             room -= Segment.RECORD_HEADER_BYTES + events.get(count).bytes();
             count++;
         }
-        segment.append(events.subList(0, count));
+        segment.append(events.subList(0, count), writeBuffer);
         markUnsynced(segment, count);
         return count;
     }

@@ -135,14 +135,12 @@ final class Segment {
     /**
      * Appends consecutive events, beginning with the sequence {@link #next}. They survive the end of the process, and
      * after {@link #sync} also a power loss.
+     *
+     * @param buffer a heap buffer with room for the records; its content is overwritten
      */
-    void append(List<EventRecord> events) throws IOException {
+    void append(List<EventRecord> events, ByteBuffer buffer) throws IOException {
         long start = bytes();
-        int size = 0;
-        for (EventRecord event : events) {
-            size += RECORD_HEADER_BYTES + event.bytes();
-        }
-        ByteBuffer buffer = ByteBuffer.allocate(size);
+        buffer.clear();
         long sequence = next();
         for (EventRecord event : events) {
             encode(event, sequence++, buffer);
@@ -233,7 +231,7 @@ final class Segment {
         }
         int header = out.position();
         event.encoded().copyTo(out.position(header + RECORD_HEADER_BYTES));
-        int checksum = checksum(sequence, out.duplicate().flip().position(header + RECORD_HEADER_BYTES));
+        int checksum = checksum(sequence, out.array(), out.arrayOffset() + header + RECORD_HEADER_BYTES, event.bytes());
         out.putInt(header, event.bytes()).putInt(header + 4, checksum);
     }
 
@@ -250,8 +248,7 @@ final class Segment {
         if (length < 0 || length > left || length > MAX_EVENT_BYTES) {
             throw damaged(base + offset, sequence, "event " + sequence + " is truncated or has a wrong length");
         }
-        if (buffer.getInt(offset + 4)
-                != checksum(sequence, ByteBuffer.wrap(bytes, offset + RECORD_HEADER_BYTES, length))) {
+        if (buffer.getInt(offset + 4) != checksum(sequence, bytes, offset + RECORD_HEADER_BYTES, length)) {
             throw damaged(base + offset, sequence, "the checksum of event " + sequence + " is wrong");
         }
         return length;
@@ -274,15 +271,19 @@ final class Segment {
         return new DamagedSegmentException(file, offset, sequence, problem);
     }
 
-    private int checksum(long sequence, ByteBuffer encoded) {
+    private int checksum(long sequence, byte[] bytes, int offset, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(20)
-                .putLong(epoch)
-                .putLong(sequence)
-                .putInt(encoded.remaining())
-                .flip());
-        crc.update(encoded);
+        addBigEndian(crc, epoch, Long.SIZE);
+        addBigEndian(crc, sequence, Long.SIZE);
+        addBigEndian(crc, length, Integer.SIZE);
+        crc.update(bytes, offset, length);
         return (int) crc.getValue();
+    }
+
+    private static void addBigEndian(CRC32C crc, long number, int bits) {
+        for (int shift = bits - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
+            crc.update((int) (number >>> shift));
+        }
     }
 
     private static int checksum(byte[] bytes, int length) {

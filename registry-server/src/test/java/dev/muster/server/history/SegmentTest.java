@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.v1.Event;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ final class SegmentTest {
     @TempDir
     private Path folder;
 
+    private final ByteBuffer buffer = ByteBuffer.allocate(Segment.MAX_EVENT_BYTES);
     private Path file;
     private byte[] good;
 
@@ -28,8 +30,8 @@ final class SegmentTest {
     void write() throws IOException {
         file = folder.resolve("10.events");
         Segment segment = Segment.create(file, EPOCH, 10);
-        segment.append(TestEvents.records(10, 12));
-        segment.append(TestEvents.records(13, 14));
+        segment.append(TestEvents.records(10, 12), buffer);
+        segment.append(TestEvents.records(13, 14), buffer);
         good = Files.readAllBytes(file);
     }
 
@@ -91,7 +93,7 @@ final class SegmentTest {
     void whatIsCutCanBeWrittenAgain() throws IOException {
         Segment segment = Segment.open(file, EPOCH, 10).segment();
         segment.truncate(12);
-        segment.append(TestEvents.records(12, 14));
+        segment.append(TestEvents.records(12, 14), buffer);
 
         assertThat(Files.readAllBytes(file)).isEqualTo(good);
         assertThat(segment.lastMillis()).isEqualTo(TestEvents.of(14).getTimeMillis());
