@@ -96,7 +96,7 @@ final class ConsulBridgeTest {
         port.status("DELETE", "/v1/services/orders/o1", "");
         HttpResponse<String> changed = next.get(10, TimeUnit.SECONDS);
         assertThat(changed.body()).doesNotContain("\"o1\"");
-        assertThat(changed.headers().firstValue("x-consul-index")).isPresent().isNotEqualTo(index);
+        assertThat(changed.headers().firstValue("x-consul-index")).get().isNotEqualTo(index);
     }
 
     private static boolean isWaiting(CompletableFuture<?> answer) throws InterruptedException, ExecutionException {
