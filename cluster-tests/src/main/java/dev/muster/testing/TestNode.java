@@ -207,15 +207,20 @@ public final class TestNode {
     /** Returns the status that the node reports, or nothing if it does not answer. */
     public Optional<NodeStatus> findStatus() {
         try {
-            return Optional.of(status());
+            return Optional.of(cluster.admin().status(endpoint()));
         } catch (MusterException e) {
             return Optional.empty();
         }
     }
 
-    /** Returns the status that the node reports. */
+    /** Returns the status that the node reports. Waits for it, because a node on a busy host can miss a timeout. */
     public NodeStatus status() {
-        return cluster.admin().status(endpoint());
+        return await("the status of " + name())
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(START_TIMEOUT)
+                .until(this::findStatus, Optional::isPresent)
+                .orElseThrow();
     }
 
     /** Waits until the node serves. */
