@@ -26,6 +26,7 @@
   </scm>
 
   <modules>
+    <module>test-defaults</module>
     <module>proto</module>
     <module>registry-config</module>
     <module>registry-files</module>
@@ -162,6 +163,11 @@
       <dependency>
         <groupId>dev.muster</groupId>
         <artifactId>registry-config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>test-defaults</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
