@@ -22,7 +22,7 @@ final class ForeignProgram implements AutoCloseable {
     static final String LIBRARIES = "LD_LIBRARY_PATH";
 
     /** Includes the start of the program: Spring Boot, or the compiler of Go. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(120);
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
 
     private static final Path SPRING = Path.of("..", "registry-bridges", "spring-clients");
 
