@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.Change;
-import dev.muster.client.MusterException;
 import dev.muster.client.NodeStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
@@ -83,7 +82,6 @@ final class ReadinessTest {
         TestNode survivor = followers.get(1);
         await("the survivor has the instance")
                 .atMost(TIMEOUT)
-                .ignoreExceptionsInstanceOf(MusterException.class)
                 .until(
                         survivor::status,
                         status -> status.ready() && status.position().revision() >= written);
@@ -92,7 +90,6 @@ final class ReadinessTest {
         leader.kill();
         await("the majority is lost")
                 .atMost(TIMEOUT)
-                .ignoreExceptionsInstanceOf(MusterException.class)
                 .until(() -> !survivor.status().ready());
         assertThat(get(survivor, TARGETS).body())
                 .as("the first request to a node that had caught up")
