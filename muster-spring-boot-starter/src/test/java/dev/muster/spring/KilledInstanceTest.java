@@ -12,7 +12,6 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +29,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
@@ -43,6 +43,8 @@ final class KilledInstanceTest {
     private static final Duration LONG_LEASE = Duration.ofMinutes(1);
 
     private static final Duration MAX_START = Duration.ofMinutes(1);
+
+    private static final String NAME_HEADER = "Instance";
 
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();
@@ -70,10 +72,10 @@ final class KilledInstanceTest {
     static final class Instance {
         public static void main(String[] arguments) throws IOException {
             HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-            byte[] name = arguments[1].getBytes(StandardCharsets.UTF_8);
             server.createContext("/", exchange -> {
-                exchange.sendResponseHeaders(200, name.length);
-                exchange.getResponseBody().write(name);
+                // Without a body the answer is one write. No client retries a call whose answer has begun.
+                exchange.getResponseHeaders().set(NAME_HEADER, arguments[1]);
+                exchange.sendResponseHeaders(200, -1);
                 exchange.close();
             });
             server.start();
@@ -106,12 +108,12 @@ final class KilledInstanceTest {
                     .build();
             Set<String> answers = ConcurrentHashMap.newKeySet();
             List<Future<?>> calls = List.of(
-                    callers.submit(() -> call(answers, () -> blocking.getForObject("http://orders/", String.class))),
+                    callers.submit(() -> call(answers, () -> blocking.getForEntity("http://orders/", String.class))),
                     callers.submit(() -> call(
                             answers,
                             () -> reactive.get()
                                     .retrieve()
-                                    .bodyToMono(String.class)
+                                    .toEntity(String.class)
                                     .block())));
             await().until(() -> answers.contains("o1") && answers.contains("o2"));
 
@@ -126,9 +128,9 @@ final class KilledInstanceTest {
         }
     }
 
-    private static void call(Set<String> answers, Supplier<String> request) {
+    private static void call(Set<String> answers, Supplier<ResponseEntity<String>> request) {
         while (!Thread.currentThread().isInterrupted()) {
-            answers.add(request.get());
+            answers.add(request.get().getHeaders().getFirst(NAME_HEADER));
         }
     }
 
