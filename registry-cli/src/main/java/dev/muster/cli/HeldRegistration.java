@@ -65,7 +65,18 @@ final class HeldRegistration {
         boolean registered = registration.state() == State.REGISTERED;
         Deadline deadline = context.deadline(context.settings().timeout());
         registration.close();
-        return registered && client.problem().isEmpty() && !deadline.isExpired();
+        return registered && client.problem().isEmpty() && !deadline.isExpired() && isGone(registration);
+    }
+
+    /** The client reports a lost connection only after a second, so this asks a node. */
+    private boolean isGone(Registration registration) {
+        try {
+            return client.lookup(registration.instance().service()).instances().stream()
+                    .noneMatch(listed -> listed.listing().incarnation() == registration.incarnation());
+        } catch (MusterException e) {
+            // A node that refuses the lookup, for lack of a permission, is there.
+            return e.reason() != MusterException.Reason.UNAVAILABLE;
+        }
     }
 
     private void printRegistered(InstanceKey key, long incarnation) {

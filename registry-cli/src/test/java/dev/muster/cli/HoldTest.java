@@ -4,6 +4,7 @@ package dev.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.Shell.Run;
+import dev.muster.client.MusterException;
 import dev.muster.client.Registration.State;
 import java.time.Duration;
 import java.util.Arrays;
@@ -50,6 +51,17 @@ final class HoldTest {
     void deregistrationWithoutAnAnswerIsNotReportedAsDone() {
         CompletableFuture<Run> running = hold("--timeout", "5s");
         registered().whileClosing = () -> shell.skippedNanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
+
+        shell.stop.request();
+
+        assertThat(running.join().talk()).endsWith(NOT_CONFIRMED).doesNotContain("deregistered");
+    }
+
+    @Test
+    void deregistrationJustAfterTheLossOfTheRegistryIsNotReportedAsDone() {
+        CompletableFuture<Run> running = hold();
+        registered();
+        shell.muster.refusal = FakeMuster.refused(MusterException.Reason.UNAVAILABLE, "no connection");
 
         shell.stop.request();
 
