@@ -464,9 +464,10 @@
             <java>
               <includes>
                 <include>src/*/java/**/*.java</include>
-                <!-- These modules do not inherit this configuration. -->
-                <include>platform-tests/*/src/*/java/**/*.java</include>
               </includes>
+              <excludes>
+                <exclude>**/target/**</exclude>
+              </excludes>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
               </palantirJavaFormat>
@@ -662,8 +663,7 @@
                 <configuration>
                   <java>
                     <includes combine.self="override">
-                      <include>*/src/*/java/**/*.java</include>
-                      <include>platform-tests/*/src/*/java/**/*.java</include>
+                      <include>**/src/*/java/**/*.java</include>
                     </includes>
                   </java>
                 </configuration>
