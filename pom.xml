@@ -26,35 +26,40 @@
   </scm>
 
   <modules>
-    <module>test-defaults</module>
+    <!-- The registry. -->
     <module>proto</module>
-    <module>registry-config</module>
-    <module>registry-files</module>
-    <module>registry-tls</module>
     <module>registry-core</module>
-    <module>registry-backup</module>
-    <module>registry-bridges</module>
-    <module>registry-bridges/grpc-client</module>
-    <module>registry-bridges/spring-clients</module>
-    <module>registry-bridges/spring-clients/boot-4</module>
     <module>registry-server</module>
     <module>registry-client</module>
-    <module>muster-client</module>
-    <module>muster-client/registry-client</module>
-    <module>muster-testing</module>
-    <module>muster-grpc</module>
-    <module>muster-shedlock</module>
-    <module>muster-spring-integration</module>
-    <module>muster-spring-boot-starter</module>
-    <module>muster-spring-cloud-starter</module>
-    <module>muster-spring-boot-starter/boot-4-tests</module>
-    <module>platform-tests</module>
-    <module>examples</module>
-    <module>registry-cli</module>
-    <module>registry-keeper</module>
-    <module>muster-bom</module>
     <module>deploy</module>
     <module>cluster-tests</module>
+
+    <!-- Further parts of nodes and hosts. -->
+    <module>modules/registry-backup</module>
+    <module>modules/registry-bridges</module>
+    <module>modules/registry-cli</module>
+    <module>modules/registry-config</module>
+    <module>modules/registry-files</module>
+    <module>modules/registry-keeper</module>
+    <module>modules/registry-tls</module>
+    <module>modules/test-support</module>
+
+    <!-- What other programs depend on. -->
+    <module>integrations/muster-bom</module>
+    <module>integrations/muster-client</module>
+    <module>integrations/muster-grpc</module>
+    <module>integrations/muster-shedlock</module>
+    <module>integrations/muster-spring-boot-starter</module>
+    <module>integrations/muster-spring-cloud-starter</module>
+    <module>integrations/muster-spring-integration</module>
+    <module>integrations/muster-testing</module>
+    <module>integrations/registry-client</module>
+    <module>integrations/tests/bridge-grpc-client</module>
+    <module>integrations/tests/bridge-spring-clients</module>
+    <module>integrations/tests/bridge-spring-4-clients</module>
+    <module>integrations/tests/spring-boot-4</module>
+    <module>integrations/tests/platforms</module>
+    <module>examples</module>
   </modules>
 
   <properties>
@@ -167,7 +172,7 @@
       </dependency>
       <dependency>
         <groupId>dev.muster</groupId>
-        <artifactId>test-defaults</artifactId>
+        <artifactId>test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -516,7 +521,7 @@
       <!-- Muster beside its peers: benchmarks/compare.sh -->
       <id>benchmarks</id>
       <modules>
-        <module>benchmarks</module>
+        <module>benchmarks/suite</module>
         <module>benchmarks/eureka</module>
       </modules>
     </profile>
@@ -718,16 +723,16 @@
       <!-- The Spring starters with the newest Spring Boot: ./mvnw verify -Pspring-boot-4. The gate only compiles it. -->
       <id>spring-boot-4</id>
       <modules>
-        <module>muster-spring-boot-starter/boot-4-tests/4.2</module>
+        <module>integrations/tests/spring-boot-4/4.2</module>
       </modules>
     </profile>
     <profile>
       <!-- Further versions of the libraries that programs use: ./mvnw verify -Pplatforms -->
       <id>platforms</id>
       <modules>
-        <module>muster-spring-boot-starter/boot-4-tests/4.0</module>
-        <module>muster-spring-boot-starter/boot-4-tests/4.2</module>
-        <module>muster-spring-boot-starter/eureka-tests</module>
+        <module>integrations/tests/spring-boot-4/4.0</module>
+        <module>integrations/tests/spring-boot-4/4.2</module>
+        <module>integrations/tests/eureka-migration</module>
       </modules>
     </profile>
     <profile>

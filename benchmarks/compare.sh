@@ -12,12 +12,13 @@ has() { [[ " $arguments " == *" $1 "* ]]; }
 
 arguments=$*
 folder=$PWD/benchmarks/target
+suite=$PWD/benchmarks/suite/target
 eureka=$PWD/benchmarks/eureka/target
 # The nodes must run with the default options of the launcher.
 unset "${!MUSTER_@}" JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS
 
 echo "Building" >&2
-./mvnw --quiet -Pbenchmarks -Dquick -DskipTests --projects benchmarks,benchmarks/eureka --also-make package >&2
+./mvnw --quiet -Pbenchmarks -Dquick -DskipTests --projects benchmarks/suite,benchmarks/eureka --also-make package >&2
 distributions=("$PWD"/deploy/target/muster-*/)
 if has --previous; then
   echo "Building the previous release, unless it exists already" >&2
@@ -47,4 +48,4 @@ exec "${JAVA_HOME:?no JDK found; set JAVA_HOME to the folder of a JDK}/bin/java"
   -Dbench.folder="$folder/run" -Dbench.heap="${BENCH_HEAP:-2g}" -Dbench.builds="$builds" \
   -Dmuster.launcher="${distributions[0]}bin/muster" ${previous:+-Dprevious.launcher="$previous/bin/muster"} \
   -Deureka.classpath="$eureka/classes:$(cat "$eureka/run.classpath")" \
-  -cp "$folder/classes:$(cat "$folder/run.classpath")" dev.muster.bench.Compare "$@"
+  -cp "$suite/classes:$(cat "$suite/run.classpath")" dev.muster.bench.Compare "$@"

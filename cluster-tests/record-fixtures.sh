@@ -118,7 +118,7 @@ END
 record_lists() {
   if [[ ! -e $libraries ]]; then
     mkdir "$libraries"
-    cp "$here"/../muster-{grpc,shedlock,spring-boot-starter,spring-integration,testing}/target/muster-*.jar "$libraries"
+    cp "$here"/../integrations/muster-{grpc,shedlock,spring-boot-starter,spring-integration,testing}/target/muster-*.jar "$libraries"
   fi
   run NameList "$into"
   cp -r "$recording/manifests" "$work"

@@ -47,7 +47,7 @@
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
-      <artifactId>test-defaults</artifactId>
+      <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -126,7 +126,7 @@
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
-      <artifactId>test-defaults</artifactId>
+      <artifactId>test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

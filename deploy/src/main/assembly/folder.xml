@@ -84,12 +84,12 @@
       <source>target/sbom.json</source>
     </file>
     <file>
-      <source>../registry-cli/target/program.classpath</source>
+      <source>../modules/registry-cli/target/program.classpath</source>
       <outputDirectory>lib</outputDirectory>
       <destName>registry-cli.classpath</destName>
     </file>
     <file>
-      <source>../registry-keeper/target/program.classpath</source>
+      <source>../modules/registry-keeper/target/program.classpath</source>
       <outputDirectory>lib</outputDirectory>
       <destName>registry-keeper.classpath</destName>
     </file>

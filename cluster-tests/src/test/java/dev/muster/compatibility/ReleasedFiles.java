@@ -34,7 +34,7 @@ final class ReleasedFiles {
     /** Returns the jar of a library that is not part of the distribution, or the folder with its compiled classes. */
     static Path library(String name) {
         if (LIBRARIES.isEmpty()) {
-            return Path.of("..", name, "target", "classes");
+            return Path.of("..", "integrations", name, "target", "classes");
         }
         try (Stream<Path> files = Files.list(Path.of(LIBRARIES))) {
             return files.filter(file -> file.getFileName().toString().matches(name + "-[0-9][0-9.]*\\.jar"))

@@ -13,7 +13,7 @@ final class JUnitExampleTest {
                 .filteredOn(example -> example.contains("MusterExtension"))
                 .isNotEmpty()
                 .allSatisfy(example -> assertThat(Repository.read(
-                                Repository.path("muster-testing/src/test/java/dev/muster/junit/PaymentsIT.java")))
+                                Repository.path("integrations/muster-testing/src/test/java/dev/muster/junit/PaymentsIT.java")))
                         .contains(example));
     }
 }

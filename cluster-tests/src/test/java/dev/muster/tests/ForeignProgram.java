@@ -24,7 +24,7 @@ final class ForeignProgram implements AutoCloseable {
     /** Includes the start of the program: Spring Boot, or the compiler of Go. */
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
 
-    private static final Path SPRING = Path.of("..", "registry-bridges", "spring-clients");
+    private static final Path SPRING = Path.of("..", "integrations", "tests", "bridge-spring-clients");
 
     private final Process process;
     private final Path log;
@@ -53,7 +53,7 @@ final class ForeignProgram implements AutoCloseable {
     /** Starts the application with Spring Boot 3 or 4. */
     static ForeignProgram startSpring(int version, Path folder, String name, List<String> arguments) {
         try {
-            Path module = version == 3 ? SPRING : SPRING.resolve("boot-" + version);
+            Path module = version == 3 ? SPRING : SPRING.resolveSibling("bridge-spring-" + version + "-clients");
             String classPath = SPRING.resolve("target/classes").toAbsolutePath().normalize()
                     + File.pathSeparator
                     + Files.readString(module.resolve("target/run.classpath"));

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 @ClusterTest(settings = {"consul=on", "xds=on"})
 @Tag("long")
 final class XdsClientsTest {
-    private static final Path JAVA_CLIENT = Path.of("..", "registry-bridges", "grpc-client", "target");
+    private static final Path JAVA_CLIENT = Path.of("..", "integrations", "tests", "bridge-grpc-client", "target");
     private static final String ALL_NODES = "registry.test";
     /** After a long outage, gRPC pauses as long between two attempts to connect. */
     private static final Duration LONGEST_RECONNECT = Duration.ofMinutes(2);
