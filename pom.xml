@@ -4,7 +4,7 @@
 
   <groupId>dev.muster</groupId>
   <artifactId>muster</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Muster</name>
   <description>A replicated service registry: three nodes hold one list that no crash can lose.</description>
@@ -107,13 +107,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <flatten.skip>${maven.deploy.skip}</flatten.skip>
 
-    <!-- The commits of the previous release and of the first one, 0.1.0. UpgradeTest and FirstReleaseTest upgrade clusters
-         from them. -->
-    <previous.release>1a5cc277e61253d1a268359c656d9657e4ce1d56</previous.release>
-    <first.release>21557491c7526b2108204c6613daac1b7a1cd440</first.release>
-
     <!-- Which tests run: an expression of JUnit tags, see docs/TESTING.md. -->
-    <test.tags>none() | brief</test.tags>
+    <test.tags>none()</test.tags>
     <!-- Classes of cluster tests at a time. -->
     <cluster.test.forks>2</cluster.test.forks>
     <!-- With -Dcluster.tests.skip the cluster tests are compiled only. -->
@@ -602,13 +597,8 @@
       </build>
     </profile>
     <profile>
-      <!-- The gates on source. Switched off by -Dquick, for a fast first start. -->
-      <id>gates</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <!-- Format, Error Prone, NullAway and the enforcer: see docs/CONTRIBUTING.md. -->
+      <id>checks</id>
       <build>
         <pluginManagement>
           <plugins>

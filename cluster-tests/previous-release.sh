@@ -2,17 +2,17 @@
 # SPDX-License-Identifier: Apache-2.0
 # Prints the folder with the distribution of an earlier release, for tests that run both versions. Builds it from the local
 # git history on the first call.
-#   cluster-tests/previous-release.sh                the previous release
-#   cluster-tests/previous-release.sh first.release  the release whose commit is this property of the top-level pom.xml
+#   cluster-tests/previous-release.sh        the last release in releases.txt
+#   cluster-tests/previous-release.sh 0.1.0  this release
 # Exit codes: 69 when the history does not have that commit, 1 when the build fails.
 set -eu
 
 no_history=69
-property=${1:-previous.release}
 cd "$(dirname "$0")/.."
-commit=$(sed -n "s|.*<$property>\([0-9a-f]\{40\}\)</$property>.*|\1|p" pom.xml)
+commit=$(awk -v version="${1:-}" '!/^#/ && (version == "" || $1 == version) { found = $2 } END { print found }' \
+    cluster-tests/releases.txt)
 if [ -z "$commit" ]; then
-    echo "previous-release: no property $property with a full commit hash in $PWD/pom.xml" >&2
+    echo "previous-release: release ${1:-} (expected: a version in $PWD/cluster-tests/releases.txt)" >&2
     exit 1
 fi
 builds=$PWD/cluster-tests/target/previous-release

@@ -83,7 +83,7 @@ spec:
                 matchLabels: {app.kubernetes.io/name: muster}
       containers:
         - name: muster
-          image: muster:0.3.0
+          image: muster:0.4.0
           env:
             - name: MUSTER_NODE
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

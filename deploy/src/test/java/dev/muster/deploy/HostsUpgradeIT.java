@@ -154,7 +154,7 @@ final class HostsUpgradeIT {
                 folder,
                 Map.of(),
                 Path.of("../cluster-tests/previous-release.sh").toAbsolutePath().toString(),
-                "first.release");
+                "0.1.0");
         assumeTrue(built.code() != NO_HISTORY, built.text());
         assertThat(built.code()).as(built.text()).isZero();
         return Path.of(built.lines().stream().collect(Collectors.joining()));

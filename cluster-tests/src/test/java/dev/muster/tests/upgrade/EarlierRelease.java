@@ -9,33 +9,32 @@ import org.junit.jupiter.api.Assumptions;
 
 /** Builds earlier releases from the git history, each on first use. Stateless. */
 final class EarlierRelease {
-    private static final String SCRIPT = "previous-release.sh";
+    private static final String SCRIPT = "./previous-release.sh";
     private static final int NO_HISTORY = 69;
 
     private EarlierRelease() {}
 
     /** Returns the previous release. Skips the test if the git history does not contain it. */
     static Release previous() throws IOException, InterruptedException {
-        return build("previous.release");
+        return build(SCRIPT);
     }
 
     /** Returns the first release, 0.1.0. Skips the test if the git history does not contain it. */
     static Release first() throws IOException, InterruptedException {
-        return build("first.release");
+        return build(SCRIPT, "0.1.0");
     }
 
-    private static Release build(String property) throws IOException, InterruptedException {
-        Process script = new ProcessBuilder(Path.of(SCRIPT).toAbsolutePath().toString(), property)
+    private static Release build(String... command) throws IOException, InterruptedException {
+        Process script = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         String printed = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         int code = script.waitFor();
         if (code == NO_HISTORY) {
-            System.out.println("skipped: the git history does not have the commit of " + property);
-            Assumptions.abort("the git history does not have the commit of " + property + ", see " + SCRIPT);
+            Assumptions.abort("the git history does not have the release for " + String.join(" ", command));
         }
         if (code != 0) {
-            throw new IllegalStateException(SCRIPT + " " + property + " ended with " + code);
+            throw new IllegalStateException(String.join(" ", command) + " ended with " + code);
         }
         return Release.in(Path.of(printed));
     }
