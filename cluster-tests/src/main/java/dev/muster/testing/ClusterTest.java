@@ -13,7 +13,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Runs the tests of a class on a live cluster. A test method can take the cluster as a parameter of type {@link
  * TestCluster}. The default timeout of a test is 180 s. After each test, the extension heals the cluster and {@linkplain
  * TestCluster#verify verifies} it. After a failed test, it keeps the files of the cluster, and the next test gets a new
- * cluster. Classes with equal values of this annotation share a cluster.
+ * cluster. Classes with equal values of this annotation share a cluster of embedded nodes. A cluster of processes ends with
+ * its class.
  *
  * <pre>{@code
  * @ClusterTest(settings = "snapshot.entries=200")
@@ -35,6 +36,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface ClusterTest {
     /** The number of nodes. */
     int nodes() default TestCluster.DEFAULT_NODES;
+
+    /**
+     * Whether the nodes run in the JVM of the test, see {@link TestCluster.Builder#embedded}. Choose this unless the test
+     * is about durability, or needs a signal, a process id or a partition.
+     */
+    boolean embedded() default false;
 
     /** Whether the nodes require TLS and only the clients of the {@link TestCluster} have access. */
     Tls tls() default Tls.OFF;

@@ -4,20 +4,22 @@ package dev.muster.testing;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.opentest4j.TestAbortedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the cluster of a {@link ClusterTest} and verifies it after each test. Starting a cluster takes seconds, so a
- * class reuses the running cluster if its configuration is equal and no test has failed on it. The last cluster ends
- * with the JVM. Supports one test at a time.
+ * Provides the cluster of a {@link ClusterTest} and verifies it after each test. A test reuses the running cluster if its
+ * configuration is equal and no test has failed on it. A cluster of processes ends with its class, because other JVMs
+ * wait for its {@link ProcessLock}. The last embedded cluster ends with the JVM. Supports one test at a time.
  */
-final class ClusterTestExtension implements BeforeEachCallback, AfterEachCallback, ParameterResolver {
+final class ClusterTestExtension implements BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTestExtension.class);
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
 
@@ -50,7 +52,9 @@ final class ClusterTestExtension implements BeforeEachCallback, AfterEachCallbac
         if (used == null) {
             return;
         }
-        if (context.getExecutionException().isPresent()) {
+        if (context.getExecutionException()
+                .filter(thrown -> !(thrown instanceof TestAbortedException))
+                .isPresent()) {
             discard(used.cluster());
             return;
         }
@@ -59,6 +63,15 @@ final class ClusterTestExtension implements BeforeEachCallback, AfterEachCallbac
         } catch (Throwable e) {
             discard(used.cluster());
             throw e;
+        }
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        Running used = running;
+        if (used != null && !used.cluster().isEmbedded()) {
+            running = null;
+            used.cluster().close();
         }
     }
 
@@ -90,6 +103,7 @@ final class ClusterTestExtension implements BeforeEachCallback, AfterEachCallbac
     private static TestCluster start(ClusterTest configuration) {
         TestCluster.Builder builder = TestCluster.named("cluster-" + CLUSTERS.incrementAndGet())
                 .nodes(configuration.nodes())
+                .embedded(configuration.embedded())
                 .tls(
                         switch (configuration.tls()) {
                             case OFF -> false;

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * A JVM that a test starts, with the class path of the test or of another release. A shutdown hook of the test JVM
  * kills it. If the test JVM is killed itself, the next run in the same folder kills the process. Thread-safe.
  */
-public final class JavaChild {
+public final class JavaChild implements RunningNode {
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
     private static final Duration END_TIMEOUT = Duration.ofSeconds(60);
 
@@ -120,11 +120,13 @@ public final class JavaChild {
     }
 
     /** Returns whether the process exists, paused or not. */
+    @Override
     public boolean isAlive() {
         return process.isAlive();
     }
 
     /** Sends SIGKILL and waits for the end. */
+    @Override
     public Exit kill() {
         long requested = System.nanoTime();
         process.destroyForcibly();
@@ -132,6 +134,7 @@ public final class JavaChild {
     }
 
     /** Sends SIGTERM and waits for the end. After a minute, kills the process and fails. */
+    @Override
     public Exit stop() {
         long requested = System.nanoTime();
         process.destroy();
@@ -139,6 +142,7 @@ public final class JavaChild {
     }
 
     /** Waits until the process ends by itself. After the timeout, kills the process and fails. */
+    @Override
     public Exit awaitExit(Duration timeout) {
         return awaitExit(timeout, started);
     }
@@ -155,7 +159,8 @@ public final class JavaChild {
     }
 
     /** Sends SIGQUIT, so that the JVM prints the stacks of its threads. Helps to analyse a failed test. */
-    void printThreads() {
+    @Override
+    public void printThreads() {
         if (isAlive() && !isPaused()) {
             signal("QUIT");
             await(name + " prints its threads")

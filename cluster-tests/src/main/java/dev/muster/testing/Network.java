@@ -12,7 +12,8 @@ import java.util.NoSuchElementException;
 
 /**
  * The network of a cluster, with a {@link TcpProxy} in front of each port. Nodes and clients know only the addresses of
- * the proxies. Requires that all addresses in 127/8 belong to the host, as on Linux. Thread-safe.
+ * the proxies. Requires that all addresses in 127/8 belong to the host, as on Linux. A partition
+ * also requires nodes that are processes, see {@link ConnectionOwners}. Thread-safe.
  */
 public final class Network implements AutoCloseable {
     /** The address of the proxies. The nodes listen on the same ports of 127.0.0.1. */
@@ -21,10 +22,13 @@ public final class Network implements AutoCloseable {
     private static final int LOSS_INTERVAL = 5;
     private static final Duration RETRANSMISSION_TIME = Duration.ofMillis(200);
 
+    private final TestCluster cluster;
     private final Map<TestNode, TcpProxy> clientPorts = new LinkedHashMap<>();
     private final Map<TestNode, TcpProxy> raftPorts = new LinkedHashMap<>();
 
-    Network(List<TestNode> nodes) {
+    Network(TestCluster cluster) {
+        this.cluster = cluster;
+        List<TestNode> nodes = cluster.nodes();
         for (TestNode node : nodes) {
             clientPorts.put(node, createProxy(node.port(), nodes));
             raftPorts.put(node, createProxy(node.port() + 1, nodes));
@@ -68,6 +72,7 @@ public final class Network implements AutoCloseable {
 
     /** Partitions a node from the clients that use the proxies. The other nodes still reach it. */
     public void cutClients(TestNode node) {
+        cluster.requireProcesses("a partition");
         clientPort(node).dropDataOf(ConnectionOwners.NO_NODE);
     }
 
@@ -132,6 +137,7 @@ public final class Network implements AutoCloseable {
 
     /** Drops all data on connections from one node to the other. */
     private void partition(TestNode from, TestNode to) {
+        cluster.requireProcesses("a partition");
         clientPort(to).dropDataOf(from.name());
         raftPort(to).dropDataOf(from.name());
     }

@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -32,16 +33,22 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of real node processes with its own ports and folders. Closing it ends everything that was started through
- * it: nodes, clients and writers. The methods of this class are not thread-safe; nodes and clients are.
+ * A cluster of real nodes with its own ports and folders. The nodes are processes, or {@linkplain Builder#embedded run
+ * in the JVM of the test}. Closing the cluster ends everything that was started through it: nodes, clients and writers.
+ * The methods of this class are not thread-safe; nodes and clients are.
  */
 public final class TestCluster implements AutoCloseable {
     static final int DEFAULT_NODES = 3;
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CLIENT_TTL = Duration.ofSeconds(30);
-
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The system property that makes all nodes processes. */
+    private static final String FORCE_PROCESSES = "cluster.test.processes";
+
+    /** Long enough that a busy host causes no election. A killed leader is replaced at once with any timeout. */
+    private static final String CALM_ELECTIONS = "election.timeout=2s";
 
     private final Path folder;
     private final PortBlock ports;
@@ -56,6 +63,7 @@ public final class TestCluster implements AutoCloseable {
     private final WriteOutcomes outcomes = new WriteOutcomes();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private boolean keepsFiles;
+    private boolean holdsProcessLock;
 
     private TestCluster(Builder builder) {
         folder = TestFolders.fresh(builder.name);
@@ -64,7 +72,7 @@ public final class TestCluster implements AutoCloseable {
         certificates = builder.tls ? Optional.of(createCertificates()) : Optional.empty();
         List<Integer> initial = IntStream.range(0, builder.nodes).boxed().toList();
         initial.forEach(index -> nodes.add(createNode(index, initial)));
-        network = builder.badNetwork ? new Network(nodes) : null;
+        network = builder.badNetwork ? new Network(this) : null;
         adminClient = newClient()
                 .endpoints(endpoints())
                 .clientName("test-admin")
@@ -91,6 +99,10 @@ public final class TestCluster implements AutoCloseable {
                         .map(peer -> nodeName(peer) + "=" + host + ":" + ports.port(peer))
                         .collect(Collectors.joining(",")));
         settings.add("--preset=local");
+        if (configuration.embedded
+                && configuration.settings.stream().noneMatch(setting -> setting.startsWith("election.timeout="))) {
+            settings.add("--" + CALM_ELECTIONS);
+        }
         certificates.ifPresent(files -> settings.addAll(files.settings(nodeName(index), "require")));
         configuration.settings.forEach(setting -> settings.add("--" + setting));
         return new TestNode(
@@ -130,6 +142,18 @@ public final class TestCluster implements AutoCloseable {
     /** Returns a builder. The files of the cluster are in {@code target/cluster-tests/FORK/name}. */
     public static Builder named(String name) {
         return new Builder(name);
+    }
+
+    /** Returns whether the nodes run in the JVM of the test. */
+    boolean isEmbedded() {
+        return configuration.embedded && !Boolean.getBoolean(FORCE_PROCESSES);
+    }
+
+    /** Fails if the nodes run in the JVM of the test. */
+    void requireProcesses(String purpose) {
+        if (isEmbedded()) {
+            throw new IllegalStateException(purpose + " needs nodes that are processes (expected: embedded = false)");
+        }
     }
 
     /** Returns all nodes, ordered by name. */
@@ -289,7 +313,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Kills all nodes and deletes their data. */
     public void destroy() {
-        nodes.forEach(node -> node.killIfRunning(false));
+        killAll(false);
         nodes.forEach(TestNode::wipe);
     }
 
@@ -351,10 +375,21 @@ public final class TestCluster implements AutoCloseable {
     /** Closes all resources, ends the nodes, and deletes their data unless {@link #keepFiles} was called. */
     @Override
     public void close() {
+        try {
+            closeAll();
+        } finally {
+            if (holdsProcessLock) {
+                holdsProcessLock = false;
+                ProcessLock.release();
+            }
+        }
+    }
+
+    private void closeAll() {
         if (!keepsFiles) {
             closeOpened();
         }
-        nodes.forEach(node -> node.killIfRunning(keepsFiles));
+        killAll(keepsFiles);
         closeOpened();
         adminClient.close();
         if (network != null) {
@@ -362,6 +397,15 @@ public final class TestCluster implements AutoCloseable {
         }
         ports.close();
         nodes.forEach(node -> node.close(keepsFiles));
+    }
+
+    /** Kills the nodes in parallel, because Ratis takes up to a second to close the log of an embedded node. */
+    private void killAll(boolean printThreads) {
+        nodes.stream()
+                .map(node -> CompletableFuture.runAsync(
+                        () -> node.killIfRunning(printThreads), task -> new Thread(task, "kill-" + node).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     private void stopWriters() {
@@ -403,8 +447,17 @@ public final class TestCluster implements AutoCloseable {
 
     private void start(Optional<Path> backup) {
         try {
+            if (!isEmbedded()) {
+                ProcessLock.acquire();
+                holdsProcessLock = true;
+            }
             backup.ifPresent(file -> nodes.forEach(node -> node.restore(file)));
             nodes.forEach(TestNode::start);
+            if (isEmbedded()) {
+                EmbeddedNode.electFirst(nodes.stream()
+                        .flatMap(node -> node.findEmbedded().stream())
+                        .toList());
+            }
             awaitReady();
         } catch (Throwable e) {
             keepFiles();
@@ -423,7 +476,8 @@ public final class TestCluster implements AutoCloseable {
         private final List<String> settings = new ArrayList<>();
         private int nodes = DEFAULT_NODES;
         private int laterNodes;
-        private Release release = Release.current();
+        private @Nullable Release release;
+        private boolean embedded;
         private boolean tls;
         private boolean badNetwork;
         private boolean badClocks;
@@ -450,6 +504,16 @@ public final class TestCluster implements AutoCloseable {
         /** Sets the release of the nodes. Default: the build under test. */
         public Builder release(Release other) {
             release = other;
+            return this;
+        }
+
+        /**
+         * Sets whether each node is an {@link EmbeddedNode} instead of a process. Such a cluster has an election timeout of
+         * 2 s unless a setting names another one. The system property {@code cluster.test.processes=true} makes its nodes
+         * processes again. Default: false.
+         */
+        public Builder embedded(boolean enabled) {
+            embedded = enabled;
             return this;
         }
 
@@ -497,6 +561,10 @@ public final class TestCluster implements AutoCloseable {
 
         /** Starts the cluster and waits until all nodes serve. */
         public TestCluster start() {
+            if (embedded && (release != null || badClocks || badDisks)) {
+                throw new IllegalStateException(
+                        "another release, bad clocks and bad disks need processes (expected: embedded = false)");
+            }
             TestCluster cluster = new TestCluster(this);
             cluster.start(backup);
             return cluster;

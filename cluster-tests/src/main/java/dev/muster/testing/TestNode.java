@@ -22,7 +22,8 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a {@link TestCluster}: its process and its data folder. The folder outlives the process. Thread-safe;
+ * A node of a {@link TestCluster} with its data folder, which outlives each run of the node. It runs as a process or as an
+ * {@link EmbeddedNode}. Only a process can be paused, has a process id, and can be of another release. Thread-safe;
  * methods that change the node exclude each other.
  */
 public final class TestNode {
@@ -41,8 +42,10 @@ public final class TestNode {
     private final Optional<WallClock> clock;
     private final Optional<FaultyDisk> disk;
     private final List<Runnable> undoActions = new ArrayList<>();
-    private Release release;
-    private @Nullable JavaChild process;
+    /** Null for the build under test, whose class archive only processes need. */
+    private @Nullable Release release;
+
+    private @Nullable RunningNode running;
     private boolean mayExit;
 
     TestNode(
@@ -50,7 +53,7 @@ public final class TestNode {
             String name,
             int port,
             List<String> settings,
-            Release release,
+            @Nullable Release release,
             boolean badClock,
             boolean badDisk) {
         this.cluster = cluster;
@@ -103,6 +106,7 @@ public final class TestNode {
 
     /** Sets the release for the next start. */
     public synchronized void install(Release other) {
+        cluster.requireProcesses("another release");
         release = other;
     }
 
@@ -111,40 +115,48 @@ public final class TestNode {
         addedSettings.add("--" + setting);
     }
 
-    /** Starts the process. Does not wait until the node serves. */
+    /** Starts the node. Does not wait until the node serves. */
     public synchronized void start() {
-        if (process != null) {
+        if (running != null) {
             throw new IllegalStateException(name + " runs already");
         }
-        process = JavaChild.start(
-                release,
-                cluster.folder(),
-                name,
-                SERVER,
-                Stream.concat(arguments.stream(), addedSettings.stream()).toList(),
-                clock.map(WallClock::environment).orElse(Map.of()));
-        JavaChild.mark(process.log(), "started, pid " + process.pid());
+        List<String> all =
+                Stream.concat(arguments.stream(), addedSettings.stream()).toList();
+        if (cluster.isEmbedded()) {
+            JavaChild.mark(log(), "started in the JVM of the test");
+            running = EmbeddedNode.start(cluster.folder(), name, all);
+        } else {
+            JavaChild process = JavaChild.start(
+                    release == null ? Release.current() : release,
+                    cluster.folder(),
+                    name,
+                    SERVER,
+                    all,
+                    clock.map(WallClock::environment).orElse(Map.of()));
+            running = process;
+            JavaChild.mark(log(), "started, pid " + process.pid());
+        }
     }
 
-    /** Starts the process and waits until the node serves. */
+    /** Starts the node and waits until the node serves. */
     public void restart() {
         start();
         awaitReady();
     }
 
-    /** Sends SIGKILL and waits for the end. */
+    /** Kills the node, a process with SIGKILL, and waits for the end. */
     public synchronized Exit kill() {
-        return end("SIGKILL", JavaChild::kill);
+        return end("SIGKILL", RunningNode::kill);
     }
 
-    /** Sends SIGTERM, which stops the node gracefully, and waits for the end. */
+    /** Stops the node gracefully, a process with SIGTERM, and waits for the end. */
     public synchronized Exit stop() {
-        return end("SIGTERM", JavaChild::stop);
+        return end("SIGTERM", RunningNode::stop);
     }
 
-    /** Waits until the process ends by itself. */
+    /** Waits until the node ends by itself. */
     public synchronized Exit awaitExit(Duration timeout) {
-        return end("waiting for the exit", running -> running.awaitExit(timeout));
+        return end("waiting for the exit", node -> node.awaitExit(timeout));
     }
 
     /** Sends SIGSTOP, which simulates a long pause, and waits until the process is stopped. */
@@ -161,7 +173,7 @@ public final class TestNode {
 
     /** Deletes the data folder, which simulates the loss of the disk. The node must be down. */
     public synchronized void wipe() {
-        if (process != null) {
+        if (running != null) {
             throw new IllegalStateException(name + " runs (expected: down, before its data folder is deleted)");
         }
         if (disk.isPresent()) {
@@ -180,23 +192,28 @@ public final class TestNode {
         }
     }
 
-    /** Returns whether the process was started and has not ended. */
+    /** Returns whether the node was started and has not ended. */
     public synchronized boolean isUp() {
-        return process != null && process.isAlive();
+        return running != null && running.isAlive();
     }
 
     /** Returns whether the process is stopped by SIGSTOP. */
     public synchronized boolean isPaused() {
-        return process != null && process.isPaused();
+        return running instanceof JavaChild process && process.isPaused();
     }
 
-    /** Returns whether the process exists and is not paused. */
+    /** Returns whether the node is up and is not paused. */
     public boolean isRunning() {
         return isUp() && !isPaused();
     }
 
     public synchronized long pid() {
         return process().pid();
+    }
+
+    /** Returns the node if it runs in this JVM. */
+    synchronized Optional<EmbeddedNode> findEmbedded() {
+        return running instanceof EmbeddedNode embedded ? Optional.of(embedded) : Optional.empty();
     }
 
     /** Returns the process id if the process exists. */
@@ -228,6 +245,7 @@ public final class TestNode {
         try {
             await(name + " serves, see " + log())
                     .atMost(START_TIMEOUT)
+                    .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(50))
                     .failFast(() -> {
                         if (!isUp()) {
@@ -241,7 +259,7 @@ public final class TestNode {
         }
     }
 
-    /** Waits until the node serves or its process ends. */
+    /** Waits until the node serves or ends. */
     public Optional<Exit> awaitReadyOrExit() {
         await(name + " serves or ends, see " + log())
                 .atMost(START_TIMEOUT)
@@ -250,7 +268,7 @@ public final class TestNode {
         return isUp() ? Optional.empty() : Optional.of(awaitExit(START_TIMEOUT));
     }
 
-    /** Returns the log file of all processes of this node. */
+    /** Returns the log file of all runs of this node. */
     public Path log() {
         return cluster.folder().resolve(name + ".log");
     }
@@ -265,7 +283,7 @@ public final class TestNode {
     }
 
     /**
-     * Accepts until the next {@link #heal} that the process ends by itself. Otherwise this is a failure. {@link #heal}
+     * Accepts until the next {@link #heal} that the node ends by itself. Otherwise this is a failure. {@link #heal}
      * first runs {@code undo}.
      */
     public synchronized void allowExit(Runnable undo) {
@@ -286,7 +304,7 @@ public final class TestNode {
             resume();
         }
         synchronized (this) {
-            if (process != null && !process.isAlive()) {
+            if (running != null && !running.isAlive()) {
                 if (!mayExit) {
                     throw new AssertionError(unexpectedExit());
                 }
@@ -299,17 +317,17 @@ public final class TestNode {
         }
     }
 
-    /** Kills the process if it exists. Does not fail if it has ended by itself. */
+    /** Kills the node if it runs. Does not fail if it has ended by itself. */
     synchronized void killIfRunning(boolean printThreads) {
-        if (process == null) {
+        if (running == null) {
             return;
         }
         if (printThreads) {
-            process.printThreads();
+            running.printThreads();
         }
         JavaChild.mark(log(), "SIGKILL");
-        process.kill();
-        process = null;
+        running.kill();
+        running = null;
     }
 
     /** Unmounts the disk and deletes the data. The node must be down. */
@@ -321,12 +339,12 @@ public final class TestNode {
         }
     }
 
-    private Exit end(String how, Function<JavaChild, Exit> ending) {
-        JavaChild running = process();
-        JavaChild.mark(running.log(), how);
-        Exit exit = ending.apply(running);
-        process = null;
-        JavaChild.mark(running.log(), "ended with " + exit.code());
+    private Exit end(String how, Function<RunningNode, Exit> ending) {
+        RunningNode node = running();
+        JavaChild.mark(log(), how);
+        Exit exit = ending.apply(node);
+        running = null;
+        JavaChild.mark(log(), "ended with " + exit.code());
         return exit;
     }
 
@@ -350,10 +368,15 @@ public final class TestNode {
     }
 
     private JavaChild process() {
-        if (process == null) {
+        cluster.requireProcesses("a signal or a process id");
+        return (JavaChild) running();
+    }
+
+    private RunningNode running() {
+        if (running == null) {
             throw new IllegalStateException(name + " is down");
         }
-        return process;
+        return running;
     }
 
     @Override

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Uses the HTTP port with curl, as scripts do. */
-@ClusterTest
+@ClusterTest(embedded = true)
 final class HttpTest {
     private static final String INSTANCE = "{\"lease\":%d,\"endpoints\":[{\"name\":\"http\",\"protocol\":\"http\","
             + "\"host\":\"10.0.0.1\",\"port\":80}]}";
@@ -27,8 +27,10 @@ final class HttpTest {
     @Test
     void aScriptRegistersAndWatchesWhileTheLeaderIsKilled(TestCluster cluster) throws Exception {
         TestNode leader = cluster.awaitLeader();
-        TestNode watched = cluster.followers().get(0);
-        TestNode other = cluster.followers().get(1);
+        List<TestNode> followers =
+                cluster.nodes().stream().filter(node -> node != leader).toList();
+        TestNode watched = followers.get(0);
+        TestNode other = followers.get(1);
         long lease = curl(other, "POST", "/v1/leases", "{\"ttlMillis\":60000}")
                 .get("lease")
                 .getAsLong();

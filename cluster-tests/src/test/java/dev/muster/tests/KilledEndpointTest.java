@@ -21,7 +21,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Clients with one configured endpoint each, while the node at that endpoint is down. */
-@ClusterTest
+@ClusterTest(embedded = true)
 final class KilledEndpointTest {
     private static final long SEED = 7440;
     private static final String SERVICE = "one-endpoint";

@@ -15,7 +15,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Two processes register the same instance. The registry fences the older process and notifies it. */
-@ClusterTest
+@ClusterTest(embedded = true)
 final class ReplacedProcessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

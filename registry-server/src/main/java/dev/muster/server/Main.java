@@ -5,13 +5,8 @@ import dev.muster.server.config.ConfigException;
 import dev.muster.server.config.EffectiveConfig;
 import dev.muster.server.config.ExitCode;
 import dev.muster.server.config.ServerConfigLoader;
-import dev.muster.server.raft.Fatal;
-import dev.muster.server.storage.StorageException;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.net.BindException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -29,8 +24,8 @@ public final class Main {
         Logging.install();
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
-        Thread.setDefaultUncaughtExceptionHandler(
-                (thread, e) -> end(Fatal.Cause.DEFECT, "thread " + thread.getName() + " failed: " + e, e));
+        Launcher launcher = new Launcher(Main::exit);
+        Thread.setDefaultUncaughtExceptionHandler(launcher::threadFailed);
         if (List.of(arguments).contains("--help")) {
             System.out.println(ServerConfigLoader.help());
             return;
@@ -43,36 +38,15 @@ public final class Main {
             exit(ExitCode.INVALID);
             return;
         }
-        effective.warnings().forEach(LOG::warn);
-        LOG.info("muster {} on Java {}\n{}", Version.CURRENT, Runtime.version(), effective.describe());
-        run(effective);
-    }
-
-    private static void run(EffectiveConfig effective) throws InterruptedException {
         // Creates the MBean server early and in parallel, because this is slow and Ratis needs it at its start.
         new Thread(ManagementFactory::getPlatformMBeanServer, "muster-management").start();
-        try {
-            MusterServer server = MusterServer.start(effective.config(), Main::end);
+        launcher.start(effective).ifPresent(server -> {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "muster-stop"));
             LOG.info(
                     "node {} is a member of the cluster and serves clients at {}",
                     effective.config().node(),
                     effective.config().listen());
-        } catch (StorageException e) {
-            LOG.error("{}", e.getMessage());
-            exit(ExitCode.of(e.kind()));
-        } catch (UncheckedIOException e) {
-            BindException bindFailure = findBindException(e);
-            if (bindFailure == null) {
-                LOG.error("{}", e.getMessage());
-                exit(ExitCode.ERROR);
-            } else {
-                String host = effective.config().listen().host();
-                LOG.error(
-                        "{}: {}", e.getMessage(), ListenFailure.reason(host, String.valueOf(bindFailure.getMessage())));
-                exit(ExitCode.PORT_TAKEN);
-            }
-        }
+        });
     }
 
     /**
@@ -91,23 +65,7 @@ public final class Main {
         Runtime.getRuntime().halt(ExitCode.OK.code());
     }
 
-    private static void end(Fatal.Cause cause, String message, @Nullable Throwable failure) {
-        LOG.error("{}; the node ends now", message, cause == Fatal.Cause.DEFECT ? failure : null);
-        exit(
-                switch (cause) {
-                    case LOG_IO -> ExitCode.LOG_IO;
-                    case DEFECT -> ExitCode.INTERNAL;
-                    case DATA_UNUSABLE, REPLACED -> ExitCode.DATA_UNUSABLE;
-                    case FEATURE_LEVEL -> ExitCode.FEATURE_LEVEL;
-                    case STATE_DIFFERS -> ExitCode.SET_ASIDE;
-                });
-    }
-
     private static void exit(ExitCode code) {
         Runtime.getRuntime().halt(code.code());
-    }
-
-    private static @Nullable BindException findBindException(@Nullable Throwable e) {
-        return e == null || e instanceof BindException ? (BindException) e : findBindException(e.getCause());
     }
 }

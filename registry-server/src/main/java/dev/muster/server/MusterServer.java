@@ -57,7 +57,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A registry node. This class is the composition root: it creates the components, starts them in the order of their
- * dependencies and stops them in reverse order. {@link #start} and {@link #close} must not run concurrently.
+ * dependencies and stops them in reverse order. {@link #start}, {@link #close} and {@link #abort} must not run
+ * concurrently.
  */
 public final class MusterServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MusterServer.class);
@@ -320,17 +321,51 @@ public final class MusterServer implements AutoCloseable {
         }
     }
 
+    /**
+     * Starts the first election of a new cluster now instead of after the election timeout. Does nothing if there has been
+     * an election. For tests with a long timeout.
+     */
+    public void startFirstElection() {
+        RaftReplica current = replica;
+        if (current != null) {
+            current.startFirstElection();
+        }
+    }
+
+    /**
+     * Ends the node as a crash does, for tests that run it in their own process: its connections break, it does not transfer
+     * leadership, and it does not record a clean shutdown.
+     */
+    public void abort() {
+        stopChecks();
+        http.close();
+        rpc.dropConnections();
+        RaftReplica current = replica;
+        if (current != null) {
+            current.abort();
+        }
+        closeComponents();
+    }
+
     @Override
     public void close() {
         RaftReplica current = replica;
         if (current != null) {
             current.tryTransferLeadership();
         }
+        stopChecks();
+        closeComponents();
+    }
+
+    private void stopChecks() {
         loop.close();
         HealthMonitor monitor = healthMonitor;
         if (monitor != null) {
             monitor.close();
         }
+    }
+
+    private void closeComponents() {
         http.close();
         bridges.close();
         rpc.stopAccepting();
@@ -340,6 +375,7 @@ public final class MusterServer implements AutoCloseable {
         }
         calls.close();
         rpc.close();
+        RaftReplica current = replica;
         if (current != null) {
             current.close();
         }

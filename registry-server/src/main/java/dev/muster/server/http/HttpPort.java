@@ -91,6 +91,6 @@ public final class HttpPort implements AutoCloseable {
     /** Closes all connections. */
     @Override
     public void close() {
-        var unused = thread.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
+        thread.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(STOP_MILLIS);
     }
 }

@@ -180,6 +180,17 @@ final class GroupAdmin {
             return;
         }
         LOG.info("the leader {} is dead; this node starts an election", ended.leader());
+        startElection(leader, last);
+    }
+
+    /** Starts an election if this node is in the term 0, in which no log has entries. */
+    void startFirstElection() {
+        if (division.getInfo().getCurrentTerm() == 0) {
+            startElection(server.getId(), TermIndex.valueOf(0, 0));
+        }
+    }
+
+    private void startElection(RaftPeerId leader, TermIndex last) {
         try {
             server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(header(leader, server.getId()))

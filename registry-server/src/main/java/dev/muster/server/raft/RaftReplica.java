@@ -549,17 +549,32 @@ public final class RaftReplica implements Replica {
         }
     }
 
+    /** Starts an election without waiting for the timeout, unless there has been one. */
+    public void startFirstElection() {
+        admin.startFirstElection();
+    }
+
+    /** Stops without a transfer of leadership and without the mark of a clean shutdown. */
+    public void abort() {
+        if (!closed.compareAndSet(false, true)) {
+            return;
+        }
+        try (durableMark) {
+            stopTasks();
+            server.getServerRpc().close();
+        } catch (IOException e) {
+            LOG.warn("stopping: {}", e.toString());
+        }
+        closeRatis();
+    }
+
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
         tryTransferLeadership();
-        leaderProbe.close();
-        tasks.close();
-        groupCommit.close();
-        snapshotScheduler.close();
-        pings.close();
+        stopTasks();
         try {
             raiseMark();
             durableMark.sync();
@@ -568,6 +583,18 @@ public final class RaftReplica implements Replica {
         } catch (IOException e) {
             LOG.error("stopping: the clean shutdown could not be recorded: {}", e.toString());
         }
+        closeRatis();
+    }
+
+    private void stopTasks() {
+        leaderProbe.close();
+        tasks.close();
+        groupCommit.close();
+        snapshotScheduler.close();
+        pings.close();
+    }
+
+    private void closeRatis() {
         // Closing the division closes the log. After that, Ratis only waits for idle event loops, by default for
         // seconds.
         closeWithin(GROUP_CLOSE_MILLIS, division());

@@ -322,6 +322,11 @@ public final class RpcServer implements AutoCloseable {
         services.forEach(this::close);
     }
 
+    /** Closes all connections without a notice to their clients. Only {@link #close} may follow. */
+    public void dropConnections() {
+        connections.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    }
+
     /** Gives running calls a short time to end, and closes all connections. Further calls have no effect. */
     @Override
     public synchronized void close() {
