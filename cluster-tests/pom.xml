@@ -51,7 +51,6 @@
     <dependency>
       <groupId>dev.muster</groupId>
       <artifactId>test-support</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>

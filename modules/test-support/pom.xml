@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>test-support</artifactId>
-  <name>Muster :: defaults for tests</name>
+  <name>Muster :: support for tests</name>
 
   <dependencies>
     <dependency>

@@ -7,6 +7,7 @@ import dev.muster.client.Change;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.PortBlock;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -28,6 +28,7 @@ public record LogFiles(long first, long last) {
     /** Waits until the leader has purged this entry and all earlier ones. Needs concurrent writes. */
     public static void awaitPurged(TestCluster cluster, long index) {
         await("entry " + index + " is gone from the log of the leader")
+                .pollInterval(Duration.ofMillis(200))
                 .atMost(Duration.ofMinutes(2))
                 .until(() -> of(cluster.awaitLeader()).first() > index);
     }

@@ -10,6 +10,7 @@ import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
 import dev.muster.client.NodeRole;
 import dev.muster.client.NodeStatus;
+import dev.muster.support.PortBlock;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ package dev.muster.compatibility;
 import dev.muster.server.MusterServer;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.config.ServerConfigLoader;
-import dev.muster.testing.PortBlock;
+import dev.muster.support.PortBlock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -5,18 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -73,7 +70,7 @@ final class ConsoleLines implements AutoCloseable {
         Path launcher = Files.writeString(
                 bin.resolve("muster"), "#!/bin/sh\nexec '" + distribution.orElseThrow() + "/bin/muster' \"$@\"\n");
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-        return new ConsoleLines(folder, freePorts());
+        return new ConsoleLines(folder, FreePorts.forNodes(NODES));
     }
 
     /** Runs a block of examples. */
@@ -165,40 +162,6 @@ final class ConsoleLines implements AutoCloseable {
         try (Stream<Path> folders = Files.list(target)) {
             return folders.filter(folder -> Files.isExecutable(folder.resolve("bin/muster")))
                     .findFirst();
-        }
-    }
-
-    private static int freePorts() {
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int base = ThreadLocalRandom.current().nextInt(10_000, 10_900);
-            if (areFree(base)) {
-                return base;
-            }
-        }
-        throw new IllegalStateException("no free ports between 10000 and 11000");
-    }
-
-    private static boolean areFree(int base) {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int node = 0; node < NODES; node++) {
-                for (int port = base + 10 * node; port < base + 10 * node + PORTS_PER_NODE; port++) {
-                    sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
-                }
-            }
-            return true;
-        } catch (IOException e) {
-            return false;
-        } finally {
-            sockets.forEach(ConsoleLines::close);
-        }
-    }
-
-    private static void close(ServerSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

@@ -95,6 +95,7 @@ final class ConsulClientsTest {
 
     private static void awaitTargets(int port, String... addresses) {
         await("vmagent has a target for each instance, and no other")
+                .pollInterval(Duration.ofMillis(200))
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .untilAsserted(() -> {

@@ -88,6 +88,7 @@ final class EurekaClientsTest {
     private static void awaitKnown(List<String> known, List<ForeignProgram> clients, PrometheusServer prometheus) {
         clients.forEach(client -> client.awaitKnown(known));
         await("Prometheus has a target for each address")
+                .pollInterval(Duration.ofMillis(200))
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(() -> prometheus.targets().size() == known.size());

@@ -55,7 +55,10 @@ final class MonitoringTest {
     }
 
     private static ConditionFactory await(String what) {
-        return Awaitility.await(what).atMost(Duration.ofSeconds(30)).ignoreExceptions();
+        return Awaitility.await(what)
+                .pollInterval(Duration.ofMillis(200))
+                .atMost(Duration.ofSeconds(30))
+                .ignoreExceptions();
     }
 
     private static List<String> dashboardQueries() throws IOException {

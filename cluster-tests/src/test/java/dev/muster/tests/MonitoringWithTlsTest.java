@@ -38,6 +38,7 @@ final class MonitoringWithTlsTest {
                 cluster.closedWithCluster(PrometheusServer.start(cluster, FILES.resolve("alerts.yml"), example));
 
         await("the node is scraped")
+                .pollInterval(Duration.ofMillis(200))
                 .atMost(Duration.ofSeconds(30))
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(prometheus.query("muster_ready{job=\"muster-tls\"} == 1"))

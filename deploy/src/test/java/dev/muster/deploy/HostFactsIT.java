@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
+import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ final class HostFactsIT {
 
     @Test
     void nodeListensAtThePortThatItHasInPeers() throws Exception {
-        int port = FreePorts.reserve();
+        int port = FreePorts.forNodes(3);
         configure(port);
         assertThat(state()).isEqualTo("none");
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.deploy.Script.Result;
+import dev.muster.support.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -52,7 +53,7 @@ final class HostFilesIT {
             Files.createDirectories(host.resolve(folder));
         }
         Files.createDirectory(host.resolve("var/lib/muster-nginx"));
-        port = FreePorts.reserve();
+        port = FreePorts.forNodes(3);
     }
 
     @AfterEach

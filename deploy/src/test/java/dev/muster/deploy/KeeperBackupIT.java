@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
+import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -39,7 +40,7 @@ final class KeeperBackupIT {
 
     @Test
     void theKeeperSavesBackupsAndTheirProblemsAreVisible() throws Exception {
-        int port = FreePorts.reserve();
+        int port = FreePorts.forNodes(1);
         muster(Map.of(), "tls", "init", "--nodes", "n1=127.0.0.1");
         muster(Map.of(), "tls", "add", "keeper");
         Process node = startNode(port);

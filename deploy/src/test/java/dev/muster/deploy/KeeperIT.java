@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.deploy.Script.Result;
+import dev.muster.support.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -161,7 +162,7 @@ final class KeeperIT {
     @Test
     @Tag("long")
     void killedNodeOfTheRegistryServesAgainWithoutAHuman() throws Exception {
-        String endpoint = "127.0.0.1:" + FreePorts.reserve();
+        String endpoint = "127.0.0.1:" + FreePorts.forNodes(1);
         manifest(
                 "node",
                 "kind: technical",

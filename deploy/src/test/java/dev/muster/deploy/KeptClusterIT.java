@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
+import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class KeptClusterIT {
     @Test
     @Tag("brief")
     void nodeThatIsKilledIsPutBackAndOneThatIsStoppedIsNotUntilItIsStarted() throws Exception {
-        assertThat(cluster("up", "--kept", "--base-port", Integer.toString(FreePorts.reserve()))
+        assertThat(cluster("up", "--kept", "--base-port", Integer.toString(FreePorts.forNodes(3)))
                         .text())
                 .contains("3 nodes serve at");
         long first = pid(1);
@@ -61,7 +62,7 @@ final class KeptClusterIT {
 
     @Test
     void drillsLoseNothingAndTheKeeperPutsTheLeaderBack() throws Exception {
-        int port = FreePorts.reserve();
+        int port = FreePorts.forNodes(3);
         assertThat(cluster("up", "--kept", "--base-port", Integer.toString(port))
                         .code())
                 .isZero();

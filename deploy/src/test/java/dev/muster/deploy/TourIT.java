@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
+import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ final class TourIT {
 
     @BeforeEach
     void startNode() throws Exception {
-        endpoint = "127.0.0.1:" + FreePorts.reserve();
+        endpoint = "127.0.0.1:" + FreePorts.forNodes(1);
         Path data = folder.resolve("data");
         start("node", "server", "--node=n1", "--data=" + data, "--listen=" + endpoint, "--peers=n1=" + endpoint);
         await("the node serves, see " + folder.resolve("node.log"))

@@ -5,17 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.junit.MusterExtension;
+import dev.muster.support.FreePorts;
 import java.io.File;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,15 +26,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 final class RunIT {
     private static final Duration MAX_START = Duration.ofMinutes(3);
-    private static final int FIRST_PORT = 32_100;
-    private static final int LAST_PORT = 32_399;
 
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();
 
     @Test
     void aRequestPassesThroughAllServicesUntilTheyAreStopped() throws Exception {
-        int port = freePort();
+        int port = FreePorts.next();
         ProcessBuilder command = new ProcessBuilder("./run.sh", String.valueOf(port))
                 .redirectErrorStream(true)
                 .redirectOutput(new File("target/run.log"));
@@ -48,6 +44,7 @@ final class RunIT {
         try {
             await("an answer, see target/run.log")
                     .atMost(MAX_START)
+                    .pollInterval(Duration.ofMillis(200))
                     .ignoreExceptions()
                     .until(() -> get("http://127.0.0.1:" + port), "Your order: books for 15 euros"::equals);
             services = script.descendants().toList();
@@ -63,18 +60,5 @@ final class RunIT {
     private static String get(String address) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(address)).build();
         return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
-    }
-
-    /** Returns a port below those that the kernel assigns, so that no other socket gets it before it is used. */
-    private static int freePort() throws IOException {
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT + 1);
-            try (ServerSocket free = new ServerSocket(port)) {
-                return free.getLocalPort();
-            } catch (BindException inUse) {
-                // Another one may be free.
-            }
-        }
-        throw new IOException("no free port from " + FIRST_PORT + " to " + LAST_PORT);
     }
 }

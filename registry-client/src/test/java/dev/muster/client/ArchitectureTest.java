@@ -140,7 +140,7 @@ class ArchitectureTest {
             @Override
             public void check(T method, ConditionEvents events) {
                 boolean checked = method.getExceptionTypes().stream()
-                        .anyMatch(type -> !type.isAssignableTo(RuntimeException.class));
+                        .anyMatch(type -> !RuntimeException.class.isAssignableFrom(type.reflect()));
                 events.add(new SimpleConditionEvent(method, !checked, method.getFullName()));
             }
         };

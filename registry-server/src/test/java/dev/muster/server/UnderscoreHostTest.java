@@ -4,7 +4,7 @@ package dev.muster.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.server.raft.PeerPorts;
+import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class UnderscoreHostTest {
     private static final String HOST = "app_muster_1";
     private static final int HTTP_OFFSET = 2;
-    private static final int NODE_PORTS = 4;
 
     @TempDir
     private Path folder;
@@ -30,7 +29,7 @@ final class UnderscoreHostTest {
     @Test
     void nodeServesAndReachesItself() throws Exception {
         Files.writeString(folder.resolve("hosts"), "127.0.0.1 " + HOST + "\n");
-        int port = PeerPorts.consecutive(NODE_PORTS);
+        int port = FreePorts.forNodes(1);
         Path log = folder.resolve("log");
         Process node = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

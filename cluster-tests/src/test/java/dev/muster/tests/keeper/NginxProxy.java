@@ -3,11 +3,11 @@ package dev.muster.tests.keeper;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.FreePorts;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,7 +36,7 @@ final class NginxProxy {
         Path program = Programs.find("nginx");
         Path folder = host.folder();
         try {
-            int port = freePort();
+            int port = FreePorts.next();
             Files.createDirectories(folder.resolve("routes"));
             Files.writeString(folder.resolve("nginx.conf"), """
                     daemon off;
@@ -112,11 +112,5 @@ final class NginxProxy {
     /** Returns the master process that the keeper has recorded. */
     Optional<ProcessHandle> master() {
         return ProcessHandle.of(host.pid("nginx")).filter(ProcessHandle::isAlive);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0)) {
-            return free.getLocalPort();
-        }
     }
 }

@@ -9,9 +9,8 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
 import dev.muster.spring.cloud.LoadBalancerConfiguration;
+import dev.muster.support.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -136,7 +135,7 @@ final class LoadBalancerTest {
                 "--muster.discovery.register=false",
                 "--spring.cloud.loadbalancer.configurations=health-check");
         register(ServiceInstance.of("orders", "healthy"), port(application));
-        register(ServiceInstance.of("orders", "dead"), closedPort());
+        register(ServiceInstance.of("orders", "dead"), FreePorts.next());
         assertThat(calls(application, 4)).containsOnlyKeys("healthy");
     }
 
@@ -144,7 +143,7 @@ final class LoadBalancerTest {
     @ValueSource(strings = {"reactive", "blocking"})
     void anInstanceThatRefusesConnectionsIsLeftOutUnlessItIsTheLast(String disabled) throws IOException {
         ConfigurableApplicationContext application = run("--spring.cloud.discovery." + disabled + ".enabled=false");
-        register(ServiceInstance.of("orders", "dead"), closedPort());
+        register(ServiceInstance.of("orders", "dead"), FreePorts.next());
         RestTemplate http = application.getBean(RestTemplate.class);
         assertThatThrownBy(() -> http.getForObject("http://orders/actuator/health", String.class))
                 .isInstanceOf(ResourceAccessException.class);
@@ -175,11 +174,5 @@ final class LoadBalancerTest {
                 .limit(count)
                 .toList();
         return selected.stream().collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
-    }
-
-    private static int closedPort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -11,9 +11,8 @@ import dev.muster.keeper.memory.AttachException;
 import dev.muster.keeper.memory.AttachedJvm;
 import dev.muster.keeper.memory.FaultyService;
 import dev.muster.keeper.process.Processes;
+import dev.muster.support.FreePorts;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,8 +33,6 @@ final class MemoryRecoveryTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final String BEFORE = "MEMORY_ERROR_WITH_RESTART_BEFORE";
     private static final String AFTER = "MEMORY_ERROR_WITH_RESTART_AFTER";
-    private static final int FIRST_PORT = 32_400;
-    private static final int LAST_PORT = 32_699;
 
     private TestHost host;
 
@@ -111,7 +107,7 @@ final class MemoryRecoveryTest {
 
     @Test
     void unitWithAFixedPortIsStoppedBeforeTheLargerOneStarts() throws Exception {
-        unit(Integer.toString(freePort()), 3, "0s");
+        unit(Integer.toString(FreePorts.next()), 3, "0s");
         host.start();
         long old = host.awaitReady("orders");
         var unused = get("/oom?caught=true");
@@ -201,19 +197,6 @@ final class MemoryRecoveryTest {
         await().atMost(TestHost.TIMEOUT).until(() -> secondPid() == 0);
         assertThat(host.phase("orders")).isEqualTo("down");
         awaitIncident("INTERRUPTED");
-    }
-
-    /** Returns a port below those that the kernel assigns, so that no other socket gets it before it is used. */
-    private static int freePort() throws IOException {
-        for (int attempt = 0; attempt < 100; attempt++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT + 1);
-            try (ServerSocket free = new ServerSocket(port)) {
-                return free.getLocalPort();
-            } catch (BindException inUse) {
-                // Another one may be free.
-            }
-        }
-        throw new IOException("no free port from " + FIRST_PORT + " to " + LAST_PORT);
     }
 
     /** The unit is ready while a file exists. After the deletion of the file, no process becomes ready. */

@@ -4,6 +4,7 @@ package dev.muster.keeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.support.FreePorts;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.StatusRequest;
 import dev.muster.v1.StatusResponse;
@@ -13,7 +14,6 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,10 +37,7 @@ final class RegistryWatchTest {
     @Tag("long")
     @Test
     void registryThatCannotBeReachedIsShownWithTheEndpointsThatWereTried() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.next();
         host.start("127.0.0.1:" + port, "localhost:" + port);
         await().atMost(TestHost.TIMEOUT).until(() -> !registry().isEmpty());
         assertThat(registry())

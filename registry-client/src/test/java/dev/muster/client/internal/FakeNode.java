@@ -4,6 +4,7 @@ package dev.muster.client.internal;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.status.ErrorStatus;
+import dev.muster.support.FreePorts;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.EventsGrpc;
@@ -50,7 +51,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -92,7 +92,7 @@ final class FakeNode implements AutoCloseable {
     /** Uses another address of this machine. */
     FakeNode(InetAddress host) {
         this.host = host;
-        server = startSomewhere();
+        server = start(FreePorts.next());
         port = server.getPort();
     }
 
@@ -160,19 +160,6 @@ final class FakeNode implements AutoCloseable {
             return taken;
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    /** Uses a port below the ephemeral range, so that no connection takes it while this node is down. */
-    private Server startSomewhere() {
-        for (int tries = 0; ; tries++) {
-            try {
-                return start(ThreadLocalRandom.current().nextInt(20_000, 32_000));
-            } catch (UncheckedIOException e) {
-                if (tries == 20) {
-                    throw e;
-                }
-            }
         }
     }
 

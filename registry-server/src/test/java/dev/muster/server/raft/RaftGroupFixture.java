@@ -11,6 +11,7 @@ import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.storage.DataFolder;
+import dev.muster.support.FreePorts;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
@@ -84,8 +85,8 @@ final class RaftGroupFixture implements AutoCloseable {
         return DataFolder.open(root.resolve("disk" + seed), node, "test", new Random(seed));
     }
 
-    private static Peer peer(DataFolder folder) throws IOException {
-        return peer(folder, "127.0.0.1:" + PeerPorts.next());
+    private static Peer peer(DataFolder folder) {
+        return peer(folder, "127.0.0.1:" + FreePorts.next());
     }
 
     private static Peer peer(DataFolder folder, String raftAddress) {

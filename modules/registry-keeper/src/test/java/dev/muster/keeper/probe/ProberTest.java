@@ -4,6 +4,7 @@ package dev.muster.keeper.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.keeper.manifest.Manifest.Target;
+import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,10 +46,7 @@ final class ProberTest {
 
     @Test
     void portThatNobodyListensOnIsANo() throws IOException {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0)) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.next();
         assertThat(connects(port)).isFalse();
     }
 

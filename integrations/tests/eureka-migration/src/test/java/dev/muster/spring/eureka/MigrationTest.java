@@ -109,7 +109,8 @@ final class MigrationTest {
         int port = port(running.get(application).getFirst());
         List<ConfigurableApplicationContext> callers = new ArrayList<>(running.get(Landscape.Gateway.class));
         callers.addAll(running.get(Landscape.Shop.class));
-        await().atMost(MAX_WAIT)
+        await().pollInterval(Duration.ofMillis(200))
+                .atMost(MAX_WAIT)
                 .until(() -> callers.stream()
                         .allMatch(
                                 caller -> caller.getBean(DiscoveryClient.class).getInstances(name(application)).stream()
@@ -118,7 +119,8 @@ final class MigrationTest {
     }
 
     private void awaitAdminSeesAll() {
-        await().atMost(MAX_WAIT)
+        await().pollInterval(Duration.ofMillis(200))
+                .atMost(MAX_WAIT)
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(RestClient.create()
                                 .get()
@@ -132,7 +134,8 @@ final class MigrationTest {
 
     /** The route that it derives from the registry is the last one that works. */
     private void awaitGatewayAnswers() {
-        await().atMost(MAX_WAIT)
+        await().pollInterval(Duration.ofMillis(200))
+                .atMost(MAX_WAIT)
                 .until(() -> RestClient.create()
                         .get()
                         .uri(address(Landscape.Gateway.class) + "/shop/rest")

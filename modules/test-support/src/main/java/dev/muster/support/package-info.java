@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Settings that the tests of all modules share. */
+/** What the tests of all modules and the benchmarks share. */
 @NullMarked
-package dev.muster.defaults;
+package dev.muster.support;
 
 import org.jspecify.annotations.NullMarked;
