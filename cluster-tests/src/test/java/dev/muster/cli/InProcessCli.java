@@ -5,7 +5,6 @@ import dev.muster.cli.output.Console;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
-import java.lang.reflect.Field;
 import java.util.Map;
 import picocli.CommandLine;
 
@@ -48,14 +47,8 @@ public final class InProcessCli {
 
     /** Returns the command line model with all subcommands. */
     public static CommandLine model() {
-        try {
-            Field commands = Program.class.getDeclaredField("commands");
-            commands.setAccessible(true);
-            return (CommandLine)
-                    commands.get(program(Map.of(), new StringWriter(), new StringWriter(), new StopSignal()));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
+        return program(Map.of(), new StringWriter(), new StringWriter(), new StopSignal())
+                .model();
     }
 
     private static Program program(Map<String, String> environment, Writer out, Writer err, StopSignal stop) {

@@ -3,6 +3,7 @@ package dev.muster.cli;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -42,6 +43,14 @@ final class Help {
                 .exitCodeListHeading("%nExit codes:%n")
                 .exitCodeList(exitCodes());
         applyLayoutTo(top);
+    }
+
+    /** Returns the names of the subcommands that the help lists. */
+    static List<String> commandsOf(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .filter(command -> !command.getCommandSpec().usageMessage().hidden())
+                .map(CommandLine::getCommandName)
+                .toList();
     }
 
     private static void applyLayoutTo(CommandLine command) {

@@ -7,21 +7,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * Runs a command line without depending on the process: creates all commands and maps each exception to an exit code
- * and one line on standard error. Not thread-safe.
+ * Runs a command line without depending on the process: creates the command and maps each exception to an exit code
+ * and one line on standard error. Use it once.
  */
 final class Program {
     private static final String NO_SUBCOMMAND = "missing required subcommand";
 
     private final Map<String, String> environment;
     private final Console console;
-    private final CommandLine commands;
+    private final Commands commands;
 
     Program(
             Map<String, String> environment,
@@ -32,7 +31,7 @@ final class Program {
         this.environment = environment;
         this.console = console;
         MusterCommand top = new MusterCommand();
-        this.commands = commands(top, new Context(top.options(), environment, console, connector, stop, nanoTime));
+        this.commands = new Commands(top, new Context(top.options(), environment, console, connector, stop, nanoTime));
     }
 
     /** Runs a command line and returns the exit code. */
@@ -40,8 +39,14 @@ final class Program {
         if (arguments.length == 0) {
             return run("--help");
         }
-        int exitCode = commands.execute(arguments);
+        int exitCode = execute(arguments);
         return exitCode == ExitCode.OK.number() ? flush() : exitCode;
+    }
+
+    /** Returns the model of all commands, instead of running one. */
+    CommandLine model() {
+        commands.addAll();
+        return configure(commands.top());
     }
 
     /** Flushes the text that picocli wrote itself, such as the help. */
@@ -54,40 +59,24 @@ final class Program {
         }
     }
 
-    private CommandLine commands(MusterCommand top, Context context) {
-        CommandLine line = new CommandLine(top);
-        Help.addOptions(line);
-        line.addSubcommand(new StatusCommand(context))
-                .addSubcommand(new DoctorCommand(context))
-                .addSubcommand(new DebugCommand(context))
-                .addSubcommand(new ServicesCommand(context))
-                .addSubcommand(new KeysCommand(context))
-                .addSubcommand(new LockCommand(context))
-                .addSubcommand(new LocksCommand(context))
-                .addSubcommand(new EventsCommand(context))
-                .addSubcommand(new ExplainCommand(context))
-                .addSubcommand(new FailoversCommand(context))
-                .addSubcommand(new MembersCommand(context))
-                .addSubcommand(new LeaderCommand(context))
-                .addSubcommand(new AccessCommand(context))
-                .addSubcommand(new UpgradeCommand(context))
-                .addSubcommand(new SnapshotCommand(context))
-                .addSubcommand(new BackupCommand(context))
-                .addSubcommand(new StandbyCommand(context))
-                .addSubcommand(new TlsCommand(context))
-                .addSubcommand(new XdsCommand(context))
-                .addSubcommand(new HashCommand(context))
-                .addSubcommand(new BenchCommand(context))
-                .addSubcommand(new DrillCommand(context))
-                .addSubcommand(new KeeperCommand(context))
-                .addSubcommand(new ServerCommand())
-                .addSubcommand(new RecoverCommand())
-                .addSubcommand(new ArchiveCommand())
-                .addSubcommand(new VersionCommand(context))
-                .addSubcommand(new CompletionCommand(context, line));
+    private int execute(String[] arguments) {
+        String[] scanned;
+        try {
+            scanned = new ArgumentScanner(commands, new Arguments(arguments)).scan();
+        } catch (ParameterException e) {
+            return reportInvalidCommandLine(e, arguments);
+        } catch (CliException e) {
+            return reportFailure(e);
+        }
+        return configure(commands.top()).execute(scanned);
+    }
+
+    /** Call this after the commands have been added: picocli passes settings only to those that exist. */
+    private CommandLine configure(CommandLine line) {
         Converters.register(line);
         Help.applyLayout(line);
         return line.setOut(console.dataWriter())
+                .setExpandAtFiles(false)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(this::reportInvalidCommandLine)
                 .setExecutionExceptionHandler((problem, command, parsed) -> reportFailure(problem));
@@ -113,7 +102,7 @@ final class Program {
         }
         if (message.startsWith(NO_SUBCOMMAND)) {
             return command.getCommandSpec().qualifiedName() + ": command missing (expected: "
-                    + command.getSubcommands().keySet().stream().collect(Collectors.joining(", ")) + ")";
+                    + String.join(", ", Help.commandsOf(command)) + ")";
         }
         return message;
     }

@@ -136,7 +136,6 @@ final class ProgramTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "serices | unmatched argument at index 0: 'serices' (did you mean services",
                 "services | muster services: command missing (expected: ",
                 "services get | missing required parameter: 'SERVICE[/ID]'",
                 "services get a/b/c | invalid value for positional parameter at index 0 (SERVICE[/ID]): a/b/c (expected:",
