@@ -82,11 +82,13 @@ public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
 
     /** Starts a keeper of this release. */
     public JavaChild keeper(Release release, TestCluster cluster, String... flags) {
+        return keeper(release, List.of(cluster.endpoints()), flags);
+    }
+
+    /** Starts a keeper of this release with these endpoints. */
+    public JavaChild keeper(Release release, List<String> endpoints, String... flags) {
         List<String> arguments = new ArrayList<>(List.of(
-                "run",
-                "--manifests=" + manifests(),
-                "--data=" + data(),
-                "--endpoints=" + String.join(",", cluster.endpoints())));
+                "run", "--manifests=" + manifests(), "--data=" + data(), "--endpoints=" + String.join(",", endpoints)));
         arguments.addAll(List.of(flags));
         JavaChild keeper = JavaChild.start(release, folder, "keeper", "dev.muster.keeper.Main", arguments);
         keepers.add(keeper);

@@ -94,7 +94,8 @@ public interface Registration extends AutoCloseable {
     enum State {
         /**
          * Not registered, as far as this process knows. The client is registering the instance, for the first time or
-         * again. {@link Registration#problem} says why this fails, for example because the token has expired.
+         * again. {@link Registration#problem} says why this fails, for example because the token has expired, or because only
+         * nodes of another cluster answer.
          */
         REGISTERING,
         /** Accepted by the registry, and not known to be lost. */

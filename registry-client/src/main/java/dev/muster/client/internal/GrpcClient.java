@@ -109,9 +109,11 @@ final class GrpcClient implements MusterClient {
         calls = new UnaryCalls(loop, nodePool, options.requestTimeout(), random);
         reads = new GrpcReads(options, loop, blocking, calls);
         monitor = new ConnectionMonitor(loop);
+        HomeCluster home = new HomeCluster(loop, nodePool, new ClusterSurvey(loop, calls));
         session = new Session(
                 loop,
                 nodePool,
+                home,
                 monitor,
                 options,
                 backoff(),
@@ -120,7 +122,7 @@ final class GrpcClient implements MusterClient {
                 this::fetchLeader);
         registrations = new GrpcRegistrations(options, loop, blocking, session, random, callbacks);
         discovery = new Discovery(loop, nodePool, calls, random, session::moveToLeader);
-        watchStream = new WatchStream(loop, nodePool, monitor, options.clientName(), backoff());
+        watchStream = new WatchStream(loop, nodePool, home, monitor, options.clientName(), backoff());
         diskCache = options.diskCache()
                 .map(folder -> new DiskCache(folder, diskExecutor))
                 .orElse(null);

@@ -236,6 +236,10 @@ final class HeldLock implements MusterLock {
             checkTime();
         } else if (answer != null && answer.getHeader().getEpochOrdinal() > registration.epochOrdinal()) {
             loseToRestore();
+        } else if (answer != null && answer.getHeader().getEpochId() != registration.epochId()) {
+            // The answer is about a lease of another cluster with the same number.
+            client.calls().changeNode();
+            loop.schedule(renewalInterval(), this::renew);
         } else if (answer != null && answer.getUnknownList().contains(registration.lease())) {
             lose("its lease has ended");
         } else {
@@ -261,13 +265,11 @@ final class HeldLock implements MusterLock {
     }
 
     private void checkHolder(ServiceSnapshot list) {
-        long listOrdinal = list.position().epochOrdinal();
-        boolean containsRegistration =
-                listOrdinal == registration.epochOrdinal() && list.position().revision() >= registration.incarnation();
+        boolean containsRegistration = list.position().revision() >= registration.incarnation();
         if (ended) {
             return;
         }
-        if (listOrdinal > registration.epochOrdinal()) {
+        if (list.position().epochId() != registration.epochId()) {
             loseToRestore();
         } else if (containsRegistration && list.all().stream().noneMatch(this::isThisProcess)) {
             lose("it was released or taken over");

@@ -10,6 +10,7 @@ import dev.muster.client.MusterLock;
 import dev.muster.client.ServiceInstance;
 import dev.muster.v1.GrantLeaseRequest;
 import dev.muster.v1.GrantLeaseResponse;
+import dev.muster.v1.Header;
 import dev.muster.v1.LeasesGrpc;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegisterResponse;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A waiting client follows the instance. When it disappears, the client tries after a random delay that grows with the number
  * of watches, so that few of many waiting clients try before they see the next holder.
  *
- * <p>Each try has a new lease. If the outcome of a try is unknown, its lease is revoked: it then cannot hold the lock later.
+ * <p>Each try has a new lease. If the outcome of a try is unknown, its lease is revoked: it then cannot hold the lock later. A
+ * try counts only if the cluster of the view has answered it.
  */
 final class LockAttempt {
     static final String NAMESPACE = "locks";
@@ -53,7 +55,8 @@ final class LockAttempt {
             Reason.UNAVAILABLE,
             Reason.UNKNOWN_OUTCOME,
             Reason.NOT_LEADER,
-            Reason.STALE_TERM);
+            Reason.STALE_TERM,
+            Reason.WRONG_CLUSTER);
 
     private final LockRequest request;
     private final ServiceInstance holder;
@@ -212,6 +215,10 @@ final class LockAttempt {
             failed(failure);
             return;
         }
+        if (isOfOtherCluster(granted.getHeader())) {
+            failedInOtherCluster();
+            return;
+        }
         RegisterRequest register = RegisterRequest.newBuilder()
                 .setInstance(InstanceMapper.instance(holder, NAMESPACE))
                 .setLease(granted.getLease())
@@ -229,6 +236,10 @@ final class LockAttempt {
             failed(failure);
             return;
         }
+        if (isOfOtherCluster(registered.getHeader())) {
+            failedInOtherCluster();
+            return;
+        }
         LockRegistration registration = new LockRegistration(register, registered, client.calls(), loop);
         HeldLock lock = new HeldLock(request.name(), request.ttl(), sent, registration, client, view, held::remove);
         held.add(lock);
@@ -239,6 +250,15 @@ final class LockAttempt {
             var unused = registration.end();
             failed(null);
         }
+    }
+
+    private boolean isOfOtherCluster(Header answer) {
+        return answer.getEpochId() != view.copy().epochId();
+    }
+
+    /** The lease is left to expire: a revocation could reach the cluster in which another client has its number. */
+    private void failedInOtherCluster() {
+        failed(LockRegistration.leaveOtherCluster(client.calls()));
     }
 
     private void failed(@Nullable Throwable failure) {

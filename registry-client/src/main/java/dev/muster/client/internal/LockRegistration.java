@@ -48,6 +48,10 @@ final class LockRegistration {
         return response.getIncarnation();
     }
 
+    long epochId() {
+        return response.getHeader().getEpochId();
+    }
+
     long epochOrdinal() {
         return response.getHeader().getEpochOrdinal();
     }
@@ -67,6 +71,8 @@ final class LockRegistration {
                 (granted, failure) -> loop.execute(() -> {
                     if (granted == null) {
                         moved.completeExceptionally(failure);
+                    } else if (granted.getHeader().getEpochId() != epochId()) {
+                        moved.completeExceptionally(leaveOtherCluster(calls));
                     } else {
                         registerUnder(granted.getLease(), moved);
                     }
@@ -87,6 +93,8 @@ final class LockRegistration {
                 (registered, failure) -> loop.execute(() -> {
                     if (registered == null) {
                         moved.completeExceptionally(failure);
+                    } else if (registered.getHeader().getEpochId() != epochId()) {
+                        moved.completeExceptionally(leaveOtherCluster(calls));
                     } else {
                         endLeasesBefore(lease);
                         moved.complete(registered);
@@ -104,6 +112,16 @@ final class LockRegistration {
     CompletableFuture<Void> end() {
         return CompletableFuture.allOf(
                 leases.stream().map(lease -> revoke(calls, lease)).toArray(CompletableFuture[]::new));
+    }
+
+    /** Selects another node after an answer of another cluster. Returns the failure of the call. */
+    static MusterException leaveOtherCluster(UnaryCalls calls) {
+        calls.changeNode();
+        return new MusterException(
+                MusterException.Reason.WRONG_CLUSTER,
+                MusterException.Fate.NOT_APPLIED,
+                "a node of another cluster has answered the request for a lock (expected: endpoints of one cluster, or of"
+                        + " its successor after a restore)");
     }
 
     /** Ends a lease and thereby the registration under it. Repeating this is safe, because no other lock has this lease. */

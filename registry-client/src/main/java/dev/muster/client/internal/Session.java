@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * node, the session continues in the next stream, at the leader if one was reported. The first retry is immediate,
  * later ones use backoff. Only an answer resets the backoff, not an open stream.
  *
- * <p><b>Loss of the session.</b> The session is lost when its lease expires or the history of the cluster is replaced.
+ * <p><b>Loss of the session.</b> The session is lost when its lease expires or the client leaves its {@link HomeCluster}.
  * The fate of writes that were sent is then unknown, and they fail with {@link Fate#UNKNOWN}. Unsent writes move to the
  * next session, after those that the listeners (the registrations) submit there first.
  *
@@ -71,6 +72,7 @@ final class Session {
 
     private final EventLoop loop;
     private final NodePool nodePool;
+    private final HomeCluster cluster;
     private final ConnectionMonitor monitor;
     private final CredentialExpiry credentialExpiry;
     private final ClientOptions options;
@@ -119,6 +121,7 @@ final class Session {
     Session(
             EventLoop loop,
             NodePool nodePool,
+            HomeCluster cluster,
             ConnectionMonitor monitor,
             ClientOptions options,
             Backoff backoff,
@@ -127,6 +130,7 @@ final class Session {
             Function<String, CompletableFuture<String>> fetchLeader) {
         this.loop = loop;
         this.nodePool = nodePool;
+        this.cluster = cluster;
         this.monitor = monitor;
         this.credentialExpiry = new CredentialExpiry(loop, CredentialExpiry::log);
         this.options = options;
@@ -148,6 +152,7 @@ final class Session {
                         moveToForwardingNode(node);
                     }
                 });
+        cluster.addListener(new ClusterListener());
     }
 
     /** Opens the session before a write needs it. Thread-safe. */
@@ -268,6 +273,24 @@ final class Session {
         }
     }
 
+    /** Ends the session together with its cluster. */
+    private final class ClusterListener implements HomeCluster.Listener {
+        @Override
+        public void clusterLeft(String reason) {
+            Error error = ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, reason);
+            if (phase == Phase.BACKING_OFF) {
+                loseSession(error);
+            } else {
+                endStream(error);
+            }
+        }
+
+        @Override
+        public void clusterMissing(MusterException problem) {
+            reportRefusal(problem);
+        }
+    }
+
     // ---- streams ----------------------------------------------------------------------------------------------------
 
     private void connect() {
@@ -291,11 +314,12 @@ final class Session {
     private ClientFrame hello() {
         ClientHello.Builder hello = ClientHello.newBuilder()
                 .setClientName(options.clientName())
+                .setClusterId(cluster.id())
                 .setSession(id)
                 .setGeneration(generation)
                 .setTtlMillis(Math.toIntExact(options.sessionTtl().toMillis()));
         if (id != 0) {
-            hello.setClusterId(history.clusterId()).setEpochId(history.epochId());
+            hello.setEpochId(history.epochId());
         }
         return ClientFrame.newBuilder().setHello(hello).build();
     }
@@ -333,6 +357,11 @@ final class Session {
     }
 
     private void helloReceived(NodeStream<ClientFrame, EncodedServerFrame> from, ServerHello hello) {
+        Optional<Error> otherCluster = cluster.greeted(from.address(), hello.getClusterId(), hello.getHeader());
+        if (otherCluster.isPresent()) {
+            endStream(otherCluster.get());
+            return;
+        }
         if (id == 0) {
             LOG.info(
                     "session {} opened at node {} of cluster {}",
@@ -387,6 +416,7 @@ final class Session {
     private void resetFailures() {
         backoff.reset();
         failures.clear();
+        cluster.served();
         leaderProbe.progressMade();
         redirected = false;
     }
@@ -405,9 +435,13 @@ final class Session {
         if (failures.endSession(failure.error().getReason())) {
             loseSession(failure.error());
         } else if (refused) {
-            MusterException refusal = failure.exception(from.address());
-            List.copyOf(listeners).forEach(listener -> listener.sessionRefused(refusal));
+            reportRefusal(failure.exception(from.address()));
         }
+        cluster.failed(from.address(), failure);
+    }
+
+    private void reportRefusal(MusterException refusal) {
+        List.copyOf(listeners).forEach(listener -> listener.sessionRefused(refusal));
     }
 
     private boolean isAnswerDue() {

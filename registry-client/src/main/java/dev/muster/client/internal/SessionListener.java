@@ -17,7 +17,7 @@ interface SessionListener {
         return false;
     }
 
-    /** Every node refuses the session of this client, whose lease will therefore expire. */
+    /** Every node that serves refuses the session of this client, whose lease will therefore expire. */
     default void sessionRefused(MusterException refusal) {}
 
     /** Another process replaced the given instance. */

@@ -3,9 +3,7 @@ package dev.muster.client.internal;
 
 import dev.muster.client.internal.ErrorMapper.CallFailure;
 import dev.muster.v1.Reason;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -16,8 +14,6 @@ final class StreamFailures {
     private final Supplier<List<String>> nodes;
     /** Whether the last stream ended because the registry was missing a sequence. */
     private boolean sequenceMissed;
-    /** Nodes that reported that the session belongs to another cluster. */
-    private final Set<String> foreignNodes = new HashSet<>();
     /** The number of hellos that were refused for lack of permission. */
     private int refusals;
     /** Why the last stream ended; empty after a success. */
@@ -31,9 +27,6 @@ final class StreamFailures {
     /** Records why the stream to this node ended. */
     void add(String address, CallFailure failure) {
         last = failure.describe(address);
-        if (failure.error().getReason() == Reason.REASON_WRONG_CLUSTER) {
-            foreignNodes.add(address);
-        }
     }
 
     /** Records that a hello was refused. Returns whether there have been as many refusals as there are nodes. */
@@ -55,18 +48,16 @@ final class StreamFailures {
     /** The next failures concern another session. */
     void sessionLost() {
         sequenceMissed = false;
-        foreignNodes.clear();
     }
 
     /**
      * Returns whether the session is lost. If a sequence is missing twice in a row although all writes were sent again,
-     * it cannot be recovered. Another cluster is accepted only if all nodes report it, because a single address may
-     * belong to a node of another cluster.
+     * it cannot be recovered.
      */
     boolean endSession(Reason cause) {
         boolean missedTwice = cause == Reason.REASON_OUT_OF_SEQUENCE && sequenceMissed;
         sequenceMissed = cause == Reason.REASON_OUT_OF_SEQUENCE;
-        return missedTwice || cause == Reason.REASON_SESSION_UNKNOWN || foreignNodes.containsAll(nodes.get());
+        return missedTwice || cause == Reason.REASON_SESSION_UNKNOWN;
     }
 
     /** Returns the last failure in parentheses, to append to a message; empty after a success. Thread-safe. */

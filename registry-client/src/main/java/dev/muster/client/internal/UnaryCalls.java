@@ -79,6 +79,11 @@ final class UnaryCalls {
         return start(new Call<>(method, request, false, address, loop.nanoTime() + timeout.toNanos()));
     }
 
+    /** Makes the next call use another node, because the last answer came from another cluster. Called on the event loop. */
+    void changeNode() {
+        nodePool.requestRefused(nodePool.readAddress());
+    }
+
     /** Fails all unanswered calls. Called on the event loop. */
     void close() {
         closed = true;

@@ -14,6 +14,7 @@ import dev.muster.v1.WatchDelta;
 import dev.muster.v1.WatchError;
 import dev.muster.v1.WatchGrpc;
 import dev.muster.v1.WatchHello;
+import dev.muster.v1.WatchHelloReply;
 import dev.muster.v1.WatchRequest;
 import dev.muster.v1.WatchResponse;
 import dev.muster.v1.WatchSnapshot;
@@ -32,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * The stream that updates all views of a client, from any one node. Confined to the event loop.
  *
  * <p><b>Failover.</b> When a stream ends or becomes silent, the client opens the next one at another node. Each view
- * resumes there with its token, which is valid at every node of the cluster, and keeps its list in the meantime. A
- * different cluster is accepted only if all nodes report it; then all views start with a complete list.
+ * resumes there with its token, which is valid at every node of the cluster, and keeps its list in the meantime. When
+ * the client leaves its {@link HomeCluster}, all views start with a complete list.
  *
  * <p><b>Progress frames.</b> A progress frame concerns the subscriptions that the node knew when it sent the frame. A
  * view applies it only after its own first frame of this stream, because earlier changes for the view may still be on
@@ -58,6 +59,7 @@ final class WatchStream {
 
     private final EventLoop loop;
     private final NodePool nodePool;
+    private final HomeCluster cluster;
     private final ConnectionMonitor monitor;
     private final String clientName;
     private final Backoff backoff;
@@ -65,8 +67,6 @@ final class WatchStream {
 
     private @Nullable Stream stream;
     private EventLoop.@Nullable Timer retryTimer;
-    private String clusterId = "";
-    private int wrongClusterCount;
     /** The number of consecutive streams that delivered nothing. */
     private int failures;
     /** Why the last of these streams ended; null after a success. */
@@ -74,12 +74,20 @@ final class WatchStream {
 
     private boolean closed;
 
-    WatchStream(EventLoop loop, NodePool nodePool, ConnectionMonitor monitor, String clientName, Backoff backoff) {
+    WatchStream(
+            EventLoop loop,
+            NodePool nodePool,
+            HomeCluster cluster,
+            ConnectionMonitor monitor,
+            String clientName,
+            Backoff backoff) {
         this.loop = loop;
         this.nodePool = nodePool;
+        this.cluster = cluster;
         this.monitor = monitor;
         this.clientName = clientName;
         this.backoff = backoff;
+        cluster.addListener(reason -> restartViews());
     }
 
     /** Starts to update a view. */
@@ -153,10 +161,6 @@ final class WatchStream {
         } else {
             nodePool.connectionFailed(from.address(), failure);
         }
-        if (failure.error().getReason() == Reason.REASON_WRONG_CLUSTER
-                && ++wrongClusterCount >= nodePool.addresses().size()) {
-            forgetCluster();
-        }
         failures++;
         problem = failure.exception(from.address());
         views.forEach(view -> view.setProblem(problem));
@@ -165,6 +169,7 @@ final class WatchStream {
             views.forEach(LiveView::loadFromDisk);
         }
         retryTimer = loop.schedule(backoff.next(), this::connect);
+        cluster.failed(from.address(), failure);
     }
 
     /** Returns whether every node was tried since the last success. */
@@ -172,16 +177,16 @@ final class WatchStream {
         return failures >= nodePool.addresses().size();
     }
 
-    private void forgetCluster() {
-        LOG.info("all views restart with complete lists: no node belongs to cluster {} any more", clusterId);
-        clusterId = "";
-        wrongClusterCount = 0;
+    private void restartViews() {
         views.forEach(view -> view.copy().acceptAnyHistory());
+        if (stream != null) {
+            stream.node.cancel();
+            connect();
+        }
     }
 
     private void resetFailures() {
         backoff.reset();
-        wrongClusterCount = 0;
         failures = 0;
         problem = null;
     }
@@ -199,7 +204,7 @@ final class WatchStream {
             node.open(observer ->
                     WatchGrpc.newStub(nodePool.channel(node.address())).open(observer));
             send(WatchRequest.newBuilder()
-                    .setHello(WatchHello.newBuilder().setClientName(clientName).setClusterId(clusterId)));
+                    .setHello(WatchHello.newBuilder().setClientName(clientName).setClusterId(cluster.id())));
             views.forEach(this::subscribe);
             node.expectFrameWithin(HELLO_TIMEOUT);
         }
@@ -233,7 +238,7 @@ final class WatchStream {
 
         private void frameReceived(NodeStream<WatchRequest, WatchResponse> from, WatchResponse response) {
             switch (response.getResponseCase()) {
-                case HELLO -> helloReceived(response.getHello().getClusterId());
+                case HELLO -> helloReceived(response.getHello());
                 case SNAPSHOT -> snapshot(response.getSnapshot());
                 case DELTA -> delta(response.getDelta());
                 case PROGRESS -> progress(response.getProgress().getHeader());
@@ -248,15 +253,9 @@ final class WatchStream {
             node.fail(new CallFailure(error, true, true));
         }
 
-        private void helloReceived(String cluster) {
-            if (!clusterId.isEmpty() && !clusterId.equals(cluster)) {
-                fail(ErrorMapper.error(
-                        Reason.REASON_WRONG_CLUSTER,
-                        "cluster at " + node.address() + ": " + cluster + " (expected: " + clusterId + ")"));
-                return;
-            }
-            clusterId = cluster;
-            monitor.works(ConnectionMonitor.Stream.VIEWS, node.address());
+        private void helloReceived(WatchHelloReply hello) {
+            cluster.greeted(node.address(), hello.getClusterId(), hello.getHeader())
+                    .ifPresentOrElse(this::fail, () -> monitor.works(ConnectionMonitor.Stream.VIEWS, node.address()));
         }
 
         private void snapshot(WatchSnapshot snapshot) {

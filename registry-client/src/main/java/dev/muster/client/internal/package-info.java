@@ -18,7 +18,8 @@
  *
  * <p>{@code SessionRequests} has the requests and matches the answers, {@code WriteWindow} sends unanswered writes again on the
  * next stream, {@code SessionLease} knows until when the session certainly exists, and {@code StreamFailures} decides whether it
- * is lost. {@code MaintainedRegistration} then registers its instance again.
+ * is lost. {@code MaintainedRegistration} then registers its instance again. {@code HomeCluster} decides when the session
+ * and the views move to another cluster.
  *
  * <p><b>Views and events</b> have a stream each, {@code WatchStream} and {@code EventFeed}, which continue at another node.
  * Everything else is a call of {@code UnaryCalls}.

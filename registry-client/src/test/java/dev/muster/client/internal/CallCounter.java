@@ -10,12 +10,16 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.Collections;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Counts calls at the client. A node sees them later, and does not know when its answers have arrived. Thread-safe. */
 final class CallCounter implements ClientInterceptor {
     private final AtomicInteger streams = new AtomicInteger();
-    private final AtomicInteger unanswered = new AtomicInteger();
+    /** The address of each unanswered call. */
+    private final Queue<String> unanswered = new ConcurrentLinkedQueue<>();
 
     /** The number of streams that the client has begun. */
     int streams() {
@@ -24,7 +28,12 @@ final class CallCounter implements ClientInterceptor {
 
     /** The number of unary calls whose end the client has not received. */
     int unanswered() {
-        return unanswered.get();
+        return unanswered.size();
+    }
+
+    /** The number of those calls to this node. */
+    int unanswered(String address) {
+        return Collections.frequency(unanswered, address);
     }
 
     @Override
@@ -37,18 +46,18 @@ final class CallCounter implements ClientInterceptor {
         return new SimpleForwardingClientCall<Q, R>(call) {
             @Override
             public void start(ClientCall.Listener<R> listener, Metadata headers) {
-                unanswered.incrementAndGet();
-                super.start(counting(listener), headers);
+                unanswered.add(next.authority());
+                super.start(counting(listener, next.authority()), headers);
             }
         };
     }
 
-    private <R> ClientCall.Listener<R> counting(ClientCall.Listener<R> listener) {
+    private <R> ClientCall.Listener<R> counting(ClientCall.Listener<R> listener, String address) {
         return new SimpleForwardingClientCallListener<R>(listener) {
             @Override
             public void onClose(Status status, Metadata trailers) {
                 super.onClose(status, trailers);
-                unanswered.decrementAndGet();
+                unanswered.remove(address);
             }
         };
     }

@@ -60,6 +60,10 @@ final class FakeSession implements StreamObserver<ClientFrame> {
         return !ended.isDone();
     }
 
+    boolean hasHello() {
+        return !hellos.isEmpty();
+    }
+
     ClientHello hello() {
         return FakeNode.take(hellos, "hello");
     }

@@ -44,6 +44,15 @@ final class FakeWatch implements StreamObserver<WatchRequest> {
         out.setOnCancelHandler(() -> ended.complete(null));
     }
 
+    boolean hasHello() {
+        return !hellos.isEmpty();
+    }
+
+    /** Returns the hello, which has to have arrived, without taking it. */
+    WatchHello peekHello() {
+        return hellos.element();
+    }
+
     /** Takes the hello and answers it. */
     WatchHello answerHello() {
         return answerHello(CLUSTER);

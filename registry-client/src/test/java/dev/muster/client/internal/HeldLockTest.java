@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.Timeout;
 class HeldLockTest {
     private static final long LEASE = 7;
     private static final Duration TTL = Duration.ofSeconds(30);
+    private static final Header OTHER_CLUSTER =
+            Header.newBuilder().setEpochId(5).setEpochOrdinal(1).build();
 
     private final FakeNode node = new FakeNode();
     private final TestClient muster = TestClient.withoutDiscovery(TestClient.LONG_TIMEOUT, node);
@@ -70,7 +73,10 @@ class HeldLockTest {
     }
 
     private static Header epoch(long ordinal) {
-        return Header.newBuilder().setEpochOrdinal(ordinal).build();
+        return Header.newBuilder()
+                .setEpochId(FakeWatch.EPOCH + ordinal - 1)
+                .setEpochOrdinal(ordinal)
+                .build();
     }
 
     @Test
@@ -105,6 +111,49 @@ class HeldLockTest {
     }
 
     @Test
+    void renewalInAnotherClusterDoesNotExtendTheLock() {
+        acquire();
+        node.keepAlive = request ->
+                KeepAliveResponse.newBuilder().setHeader(OTHER_CLUSTER).build();
+
+        muster.advanceAndAwaitAnswers(TTL.dividedBy(6), 0);
+
+        assertThat(lock.remainingTime()).isEqualTo(TTL.dividedBy(2));
+    }
+
+    @Test
+    void lockIsNotKeptInAnotherCluster() {
+        acquire();
+        node.grantLease = request -> GrantLeaseResponse.newBuilder()
+                .setHeader(OTHER_CLUSTER)
+                .setLease(LEASE + 1)
+                .build();
+
+        assertThatThrownBy(() -> lock.keepFor(Duration.ofMinutes(10))).hasMessageContaining("another cluster");
+        assertThat(lock.remainingTime()).isLessThan(TTL);
+    }
+
+    @Test
+    void lockIsAcquiredOnlyInTheClusterOfItsView() {
+        AtomicInteger tries = new AtomicInteger();
+        node.grantLease = request -> GrantLeaseResponse.newBuilder()
+                .setHeader(tries.incrementAndGet() == 1 ? OTHER_CLUSTER : epoch(1))
+                .setLease(LEASE)
+                .build();
+        node.register = request -> RegisterResponse.newBuilder()
+                .setHeader(tries.get() == 2 ? OTHER_CLUSTER : epoch(1))
+                .setIncarnation(tries.get())
+                .build();
+        CompletableFuture<MusterLock> acquired = muster.client.lockAsync(LockRequest.of("billing"));
+        stream = node.nextWatch();
+        stream.answerHello();
+        stream.snapshot(stream.subscription().getWatch(), 1);
+
+        assertThat(done(acquired).token()).isEqualTo((1L << 48) + 3);
+        assertThat(node.revokedLeases).isEmpty();
+    }
+
+    @Test
     void listAfterARestoreEndsTheLockAndNoLease() {
         acquire();
         stream.epoch(78, 2).snapshot(watch, 3, "holder");
@@ -118,13 +167,19 @@ class HeldLockTest {
         acquire();
         node.grantLease = request -> {
             assertThat(request.getTtlMillis()).isEqualTo(600_600);
-            return GrantLeaseResponse.newBuilder().setLease(LEASE + 1).build();
+            return GrantLeaseResponse.newBuilder()
+                    .setHeader(epoch(1))
+                    .setLease(LEASE + 1)
+                    .build();
         };
         node.register = request -> {
             assertThat(request.getLease()).isEqualTo(LEASE + 1);
             assertThat(request.getSupersedes()).isEqualTo(5);
             assertThat(request.hasAbsent()).isFalse();
-            return RegisterResponse.newBuilder().setIncarnation(5).build();
+            return RegisterResponse.newBuilder()
+                    .setHeader(epoch(1))
+                    .setIncarnation(5)
+                    .build();
         };
         node.keepAlive = request -> {
             throw new AssertionError("renewed: " + request);
@@ -147,7 +202,10 @@ class HeldLockTest {
         List<Integer> ttls = new CopyOnWriteArrayList<>();
         node.grantLease = request -> {
             ttls.add(request.getTtlMillis());
-            return GrantLeaseResponse.newBuilder().setLease(LEASE + ttls.size()).build();
+            return GrantLeaseResponse.newBuilder()
+                    .setHeader(epoch(1))
+                    .setLease(LEASE + ttls.size())
+                    .build();
         };
 
         lock.keepFor(Duration.ofMinutes(80));
@@ -176,8 +234,10 @@ class HeldLockTest {
     @Test
     void failedChangeOfTheLeaseLeavesTheShorterTime() {
         acquire();
-        node.grantLease =
-                request -> GrantLeaseResponse.newBuilder().setLease(LEASE + 1).build();
+        node.grantLease = request -> GrantLeaseResponse.newBuilder()
+                .setHeader(epoch(1))
+                .setLease(LEASE + 1)
+                .build();
         node.register = request -> {
             throw ErrorStatus.of(ErrorMapper.error(Reason.REASON_LIMIT, "too many leases"));
         };
@@ -196,12 +256,17 @@ class HeldLockTest {
     void shorterTimeAppliesBeforeTheRegistryHasAnswered() {
         acquire();
         AtomicBoolean heldAfterTheShorterTime = new AtomicBoolean(true);
-        node.grantLease =
-                request -> GrantLeaseResponse.newBuilder().setLease(LEASE + 1).build();
+        node.grantLease = request -> GrantLeaseResponse.newBuilder()
+                .setHeader(epoch(1))
+                .setLease(LEASE + 1)
+                .build();
         node.register = request -> {
             muster.loop.skip(Duration.ofSeconds(1));
             heldAfterTheShorterTime.set(lock.isHeld());
-            return RegisterResponse.newBuilder().setIncarnation(5).build();
+            return RegisterResponse.newBuilder()
+                    .setHeader(epoch(1))
+                    .setIncarnation(5)
+                    .build();
         };
 
         lock.keepFor(Duration.ofSeconds(1));
@@ -212,8 +277,10 @@ class HeldLockTest {
     @Test
     void lockOfAnotherProcessCannotBeKept() {
         acquire();
-        node.grantLease =
-                request -> GrantLeaseResponse.newBuilder().setLease(LEASE + 1).build();
+        node.grantLease = request -> GrantLeaseResponse.newBuilder()
+                .setHeader(epoch(1))
+                .setLease(LEASE + 1)
+                .build();
         node.register = request -> {
             throw ErrorStatus.of(ErrorMapper.error(Reason.REASON_FENCED, "another process has the lock"));
         };

@@ -13,6 +13,7 @@ import dev.muster.client.WriteResult;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
 import dev.muster.v1.DeregisterRequest;
+import dev.muster.v1.Error;
 import dev.muster.v1.KeepAliveResponse;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Request;
@@ -267,7 +268,7 @@ class SessionTest {
         });
         assertThat(hello.getSession()).isZero();
         assertThat(hello.getGeneration()).isEqualTo(1);
-        assertThat(hello.getClusterId()).isEmpty();
+        assertThat(hello.getClusterId()).isEqualTo(FakeSession.CLUSTER);
         assertThat(ids(List.of(request))).containsExactly("unsent");
         assertThat(request.getSequence()).isEqualTo(1);
         third.accept(request, 100);
@@ -320,6 +321,22 @@ class SessionTest {
         second.accept(second.request(), 100);
 
         assertThat(write.join().position().revision()).isEqualTo(100);
+    }
+
+    @Test
+    void anyClusterIsAcceptedWhenAllNodesReportAnotherOne() {
+        muster.startWrite("w");
+        FakeSession first = node.nextSession();
+        first.answerHello(11);
+        first.accept(first.request(), 100);
+        Error foreign = ErrorMapper.error(Reason.REASON_WRONG_CLUSTER, "this is c2");
+        first.end(foreign);
+        other.nextSession().end(foreign);
+        muster.startWrite("new");
+
+        ClientHello hello = node.nextSession().hello();
+        assertThat(hello.getSession()).isZero();
+        assertThat(hello.getClusterId()).isEmpty();
     }
 
     @Test

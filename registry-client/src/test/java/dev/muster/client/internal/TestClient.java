@@ -47,12 +47,11 @@ final class TestClient implements AutoCloseable {
 
     /** Creates a client that stores the lists of its views in this folder. */
     TestClient(Optional<Path> diskCache, FakeNode... nodes) {
-        this(diskCache, true, TIMEOUT, nodes);
+        this(diskCache, true, TIMEOUT, addresses(nodes));
     }
 
-    private TestClient(Optional<Path> diskCache, boolean discovery, Duration timeout, FakeNode... nodes) {
+    private TestClient(Optional<Path> diskCache, boolean discovery, Duration timeout, List<String> endpoints) {
         this.timeout = timeout;
-        List<String> endpoints = Arrays.stream(nodes).map(FakeNode::address).toList();
         client = new GrpcClient(
                 new ClientOptions(endpoints, "test", "default", TTL, timeout, diskCache, discovery),
                 loop,
@@ -67,12 +66,21 @@ final class TestClient implements AutoCloseable {
 
     /** Creates a client with this request timeout that uses only these nodes. */
     static TestClient withoutDiscovery(Duration timeout, FakeNode... nodes) {
-        return new TestClient(Optional.empty(), false, timeout, nodes);
+        return withoutDiscovery(timeout, addresses(nodes));
+    }
+
+    /** Creates a client with this request timeout that uses only these endpoints. */
+    static TestClient withoutDiscovery(Duration timeout, List<String> endpoints) {
+        return new TestClient(Optional.empty(), false, timeout, endpoints);
     }
 
     /** Creates a client with this request timeout. */
     static TestClient withTimeout(Duration timeout, FakeNode... nodes) {
-        return new TestClient(Optional.empty(), true, timeout, nodes);
+        return new TestClient(Optional.empty(), true, timeout, addresses(nodes));
+    }
+
+    private static List<String> addresses(FakeNode... nodes) {
+        return Arrays.stream(nodes).map(FakeNode::address).toList();
     }
 
     /**

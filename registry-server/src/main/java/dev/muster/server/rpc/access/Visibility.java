@@ -6,6 +6,7 @@ import dev.muster.core.access.Resource;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.keyspace.Keyspace;
 import dev.muster.v1.Event;
+import dev.muster.v1.EventType;
 import dev.muster.v1.Permission;
 
 /** Decides which parts of a list a caller may see. Uses the current rules, also for historical data. Immutable. */
@@ -19,8 +20,14 @@ public record Visibility(AccessControl access, String identity) {
         return includesKeyspace(keyspace.spec().name());
     }
 
-    /** An event about an instance or a keyspace contains data of it. All other events need the permission for events. */
+    /**
+     * An event about an instance or a keyspace contains data of it. Every client needs the event of a restore, to recognise the
+     * successor of its cluster. All other events need the permission for events.
+     */
     public boolean includes(Event event) {
+        if (event.getType() == EventType.EVENT_TYPE_RESTORED) {
+            return true;
+        }
         if (event.hasKey()) {
             return access.allows(
                     identity,
