@@ -3,15 +3,20 @@ package dev.muster.backup;
 
 import dev.muster.files.DurableFile;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,14 +25,20 @@ import java.util.stream.Stream;
 
 /**
  * The regular backups in a folder. Each is a file whose name contains the time when it was started. Other files in the
- * folder are never read, changed or deleted. One process at a time may use a folder. Not thread-safe.
+ * folder are never read, changed or deleted. Not thread-safe.
+ *
+ * <p>Each backup belongs to an epoch, whose random id is new after each founding and each restore of a cluster. Backups of one
+ * epoch never replace those of another. For each epoch, one process at a time may use a folder.
  */
 public final class BackupArchive {
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
                     "'muster-'uuuu-MM-dd'T'HHmmss'Z.backup'", Locale.ROOT)
             .withResolverStyle(ResolverStyle.STRICT)
             .withZone(ZoneOffset.UTC);
-    /** The file of a backup whose process was killed while it wrote the backup; see {@link BackupDraft}. */
+    /** Begins the name of the folder for the temporary files of one epoch. */
+    private static final String WORK = ".muster-work-";
+
+    /** What a killed process of release 0.3.0 has left, which wrote its temporary files beside the backups. */
     private static final Pattern DRAFT = Pattern.compile("\\.muster-[-0-9]{10}T[0-9]{6}Z\\.backup\\.new");
 
     private static final String TRIAL = ".muster-trial-restore";
@@ -54,10 +65,61 @@ public final class BackupArchive {
      */
     public record Whole(Entry entry, BackupSummary summary) {}
 
-    /** Returns the entry for a backup that is started now. Its file does not exist yet. */
-    public Entry next(Instant now) {
-        String name = NAME.format(now);
-        return new Entry(folder.resolve(name), NAME.parse(name, Instant::from));
+    /**
+     * What was found when all backups were read.
+     *
+     * @param whole the backups without damage, the oldest first
+     * @param problems why the others cannot be used; their epoch is unknown
+     */
+    public record Contents(List<Whole> whole, List<IOException> problems) {
+        /** Returns the backups of this epoch, the oldest first. */
+        public List<Entry> of(long epochId) {
+            return whole.stream()
+                    .filter(backup -> backup.summary().epochId() == epochId)
+                    .map(Whole::entry)
+                    .toList();
+        }
+    }
+
+    /** Writes a backup. */
+    @FunctionalInterface
+    public interface Source {
+        /** Saves a backup as this file, and returns what it contains. */
+        BackupSummary saveAs(Path file) throws IOException;
+    }
+
+    /**
+     * Adds a backup that is started now. It never replaces a file: if its name is taken, it gets the last free second before.
+     *
+     * @param epochId the epoch that is expected; the summary of the result has the actual one
+     */
+    public Whole add(long epochId, Instant now, Source source) throws IOException {
+        Path work = Files.createDirectory(work(epochId));
+        AutoDeleted temporary = () -> DurableFile.deleteFolder(work);
+        try (temporary) {
+            Path saved = work.resolve(NAME.format(now));
+            BackupSummary summary = source.saveAs(saved);
+            Entry entry = entryAt(now);
+            while (!publish(saved, entry.file())) {
+                entry = entryAt(entry.time().minusSeconds(1));
+            }
+            DurableFile.syncFolder(folder);
+            return new Whole(entry, summary);
+        }
+    }
+
+    /** Returns false if the name is taken. Unlike a move, a link cannot replace a file that appears at the same moment. */
+    private static boolean publish(Path saved, Path name) throws IOException {
+        try {
+            try {
+                Files.createLink(name, saved);
+            } catch (FileSystemException | UnsupportedOperationException takenOrNoLinks) {
+                Files.move(saved, name);
+            }
+            return true;
+        } catch (FileAlreadyExistsException taken) {
+            return false;
+        }
     }
 
     /** Returns all backups, the oldest first. Does not read them. */
@@ -68,35 +130,42 @@ public final class BackupArchive {
     }
 
     /**
-     * Returns the newest backup without damage that was started until now. A clock that was wrong for a while can have
+     * Returns the newest backup of this epoch without damage that was started until now. A clock that was wrong for a while can have
      * given a backup a later time, which says nothing about its age.
      */
-    public Optional<Whole> newestWhole(Instant now) throws IOException {
+    public Optional<Whole> newestWhole(long epochId, Instant now) throws IOException {
         List<Entry> newestFirst = new ArrayList<>(entries());
         Collections.reverse(newestFirst);
         for (Entry entry : newestFirst) {
             if (!entry.time().isAfter(now)) {
                 try {
-                    return Optional.of(new Whole(entry, BackupFile.verify(entry.file())));
+                    BackupSummary summary = BackupFile.verify(entry.file());
+                    if (summary.epochId() == epochId) {
+                        return Optional.of(new Whole(entry, summary));
+                    }
                 } catch (IOException damaged) {
-                    // An older backup may be whole. The method problems() reports this one.
+                    // An older backup may be whole. The method read() reports this one.
                 }
             }
         }
         return Optional.empty();
     }
 
-    /** Reads all backups. Returns why backups cannot be used; empty if all are whole. */
-    public List<IOException> problems() throws IOException {
+    /** Reads all backups. */
+    public Contents read() throws IOException {
+        List<Whole> whole = new ArrayList<>();
         List<IOException> problems = new ArrayList<>();
         for (Entry entry : entries()) {
             try {
-                BackupFile.verify(entry.file());
+                whole.add(new Whole(entry, BackupFile.verify(entry.file())));
             } catch (IOException e) {
-                problems.add(e);
+                // The process of another epoch may have deleted one of its backups meanwhile.
+                if (!Files.notExists(entry.file(), LinkOption.NOFOLLOW_LINKS)) {
+                    problems.add(e);
+                }
             }
         }
-        return problems;
+        return new Contents(List.copyOf(whole), List.copyOf(problems));
     }
 
     /**
@@ -105,7 +174,7 @@ public final class BackupArchive {
      * @throws BackupException if the backup is damaged, or the result differs
      */
     public void tryRestore(Whole backup) throws IOException {
-        Path trial = folder.resolve(TRIAL);
+        Path trial = work(backup.summary().epochId());
         DurableFile.deleteFolder(trial);
         AutoDeleted temporary = () -> DurableFile.deleteFolder(trial);
         try (temporary) {
@@ -125,24 +194,35 @@ public final class BackupArchive {
     }
 
     /**
-     * Keeps this number of backups: the newest one and those right before it. Backups with a later time come from a clock
-     * that was or is wrong, so their age is unknown. They stay, and do not count. Deletes nothing if the newest one is gone.
+     * Keeps this number of backups of one epoch: the newest one and those right before it. Backups with a later time come from a
+     * clock that was or is wrong, so their age is unknown. They stay, and do not count, like those of another or an unknown epoch.
+     * Deletes nothing if the newest one is gone.
      */
-    public void keep(int count, Entry newest) throws IOException {
-        List<Entry> all = entries();
-        for (Entry old : all.subList(0, Math.max(0, all.indexOf(newest) + 1 - count))) {
+    public void keep(int count, Whole newest, Contents contents) throws IOException {
+        List<Entry> own = new ArrayList<>(contents.of(newest.summary().epochId()));
+        own.retainAll(new HashSet<>(entries()));
+        for (Entry old : own.subList(0, Math.max(0, own.indexOf(newest.entry()) + 1 - count))) {
             DurableFile.delete(old.file());
         }
     }
 
-    /** Deletes what a killed process has left in the folder: incomplete backups, and the folder of a trial restore. */
-    public void deleteLeftovers() throws IOException {
+    /** Deletes what a killed process of this epoch has left in the folder: an incomplete backup, or a trial restore. */
+    public void deleteLeftovers(long epochId) throws IOException {
+        DurableFile.deleteFolder(work(epochId));
         DurableFile.deleteFolder(folder.resolve(TRIAL));
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.filter(BackupArchive::isDraft).toList()) {
                 Files.deleteIfExists(file);
             }
         }
+    }
+
+    private Path work(long epochId) {
+        return folder.resolve(WORK + Long.toHexString(epochId));
+    }
+
+    private Entry entryAt(Instant time) {
+        return new Entry(folder.resolve(NAME.format(time)), time.truncatedTo(ChronoUnit.SECONDS));
     }
 
     private interface AutoDeleted extends AutoCloseable {

@@ -24,17 +24,22 @@ import java.io.IOException;
 
 /** A registry in memory, as the source of backups. Not thread-safe. */
 final class TestRegistry {
+    static final long EPOCH = 7;
     static final SnapshotCodec.Position POSITION = new SnapshotCodec.Position("registry", 3, 77);
 
     private RegistryState state = RegistryState.empty();
 
     TestRegistry() {
+        this(EPOCH);
+    }
+
+    TestRegistry(long epochId) {
         apply(Command.newBuilder()
                 .setTermStarted(TermStarted.newBuilder()
                         .setNode("n1")
                         .setGenesis(Genesis.newBuilder()
                                 .setClusterId("cluster-a")
-                                .setEpochId(7)
+                                .setEpochId(epochId)
                                 .setEpochOrdinal(1)
                                 .setFeatureLevel(Limits.FEATURE_LEVEL)
                                 .setSettings(Limits.defaultSettings()))));

@@ -29,6 +29,10 @@ final class BackupInstance {
     static final String INTERVAL = "interval";
     /** When the newest good regular backup was started. */
     static final String LAST_GOOD = "last-good";
+    /** The id of the epoch of that backup, in hexadecimal digits. Release 0.3.0 does not write it. */
+    static final String EPOCH = "epoch";
+    /** The number of regular backups of other epochs in the folder; absent if there are none. */
+    static final String FOREIGN = "foreign";
     /** Why the last regular backup failed. */
     static final String PROBLEM = "problem";
 
@@ -54,9 +58,10 @@ final class BackupInstance {
         return withLastGood(describe(folder, idPrefix(host()), LAST).metadata(INTERVAL, interval.toString()), backup);
     }
 
-    /** Returns a copy with the time and the revision of this backup. */
+    /** Returns a copy with the time, the epoch and the revision of this backup. */
     static ServiceInstance withLastGood(ServiceInstance instance, Whole backup) {
         return instance.metadata(LAST_GOOD, backup.entry().time().toString())
+                .metadata(EPOCH, Long.toHexString(backup.summary().epochId()))
                 .metadata(REVISION, Long.toUnsignedString(backup.summary().revision()));
     }
 

@@ -9,6 +9,12 @@ import java.util.Map;
 
 /** Hands a backup to the program of the user, which copies it elsewhere. Stateless. */
 final class BackupProgram {
+    /** How much later the guard of the group kills the program, in case this process cannot. */
+    private static final Duration GUARD_DELAY = Duration.ofMinutes(1);
+
+    /** The exit code after SIGKILL. */
+    private static final int KILLED = 128 + 9;
+
     private BackupProgram() {}
 
     /**
@@ -16,12 +22,13 @@ final class BackupProgram {
      *
      * @throws CliException if it fails, or does not end in time and is killed
      */
-    static void run(Path program, Path backup, Duration time) {
+    static void run(Context context, Path program, Path backup, Duration time) {
         String name = "--then " + program;
         List<String> command = List.of(program.toString(), backup.toString());
-        // The deadline of the group is later, so that this method ends the program and can tell why.
-        try (CommandGroup group = CommandGroup.start(command, Map.of(), time.multipliedBy(2))) {
-            if (!group.ends(time)) {
+        Deadline deadline = context.deadline(time);
+        try (CommandGroup group = CommandGroup.start(command, Map.of(), time.plus(GUARD_DELAY))) {
+            // If this process has stalled, the guard has killed the program already.
+            if (!group.ends(time) || (group.exitCode().join() == KILLED && deadline.isExpired())) {
                 throw new CliException(
                         ExitCode.ERROR,
                         name + ": killed, because it still ran after " + Durations.human(time)
@@ -32,7 +39,7 @@ final class BackupProgram {
                 throw new CliException(
                         ExitCode.ERROR,
                         name + ": ended with " + exitCode
-                                + " (expected: 0); the output of 'muster backup run' contains what it" + " printed");
+                                + " (expected: 0); the output of 'muster backup run' contains what it printed");
             }
         }
     }

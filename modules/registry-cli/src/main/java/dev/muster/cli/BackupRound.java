@@ -2,9 +2,10 @@
 package dev.muster.cli;
 
 import dev.muster.backup.BackupArchive;
+import dev.muster.backup.BackupArchive.Contents;
 import dev.muster.backup.BackupArchive.Entry;
 import dev.muster.backup.BackupArchive.Whole;
-import dev.muster.backup.BackupSummary;
+import dev.muster.cli.output.RegularBackup;
 import dev.muster.client.Change;
 import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One round of regular backups: saves a backup if one is due, restores it on trial, reads all kept backups, hands the new one
  * to the program of the user, deletes old ones, and registers the new one as the last good backup. After a failure, the next
- * round continues where this one has stopped. Not thread-safe.
+ * round continues where this one has stopped. Only backups of the current epoch of the cluster count. Not thread-safe.
  */
 final class BackupRound {
     private final Context context;
@@ -29,6 +30,8 @@ final class BackupRound {
     private final BackupPlan plan;
     private final BackupArchive archive;
     private Optional<Whole> newest = Optional.empty();
+    /** The number of backups of other epochs in the folder. */
+    private int foreign;
     /** The last backup that this process has saved. */
     private @Nullable Entry saved;
     /** The backup that was restored on trial and handed to the program. */
@@ -46,9 +49,10 @@ final class BackupRound {
      * The result of a round.
      *
      * @param newest the newest good backup, if there is one
+     * @param foreign the number of backups of other epochs in the folder
      * @param problem why the round failed; empty if it succeeded
      */
-    record Result(Optional<Whole> newest, String problem) {}
+    record Result(Optional<Whole> newest, int foreign, String problem) {}
 
     /** Runs the round. Never throws, because the next round may succeed. */
     Result run(Instant now) {
@@ -60,50 +64,66 @@ final class BackupRound {
         } catch (RuntimeException | OutOfMemoryError e) {
             problem = String.valueOf(ErrorMapper.toCliException(e).getMessage());
         }
-        return new Result(newest, problem);
+        return new Result(newest, foreign, problem);
     }
 
     private void runSteps(Instant now) throws IOException {
-        archive.deleteLeftovers();
-        Whole current = current(now);
+        long epochId = ClusterEpoch.ask(client);
+        newest = newest.filter(backup -> backup.summary().epochId() == epochId);
+        archive.deleteLeftovers(epochId);
+        Whole current = current(epochId, now);
         boolean isNew = !current.entry().equals(completed);
         if (isNew) {
             archive.tryRestore(current);
             newest = Optional.of(current);
         }
-        List<IOException> damaged = archive.problems();
+        Contents contents = archive.read();
+        countForeign(contents, current);
         if (isNew) {
             // Also if an old backup is damaged, because copies elsewhere are then needed most.
             plan.program()
                     .ifPresent(program ->
-                            BackupProgram.run(program, current.entry().file(), plan.programTime()));
+                            BackupProgram.run(context, program, current.entry().file(), plan.programTime()));
             completed = current.entry();
         }
-        if (!damaged.isEmpty()) {
-            throw damage(damaged);
+        if (!contents.problems().isEmpty()) {
+            throw damage(contents.problems());
         }
         // The time of any other backup can come from a wrong clock, so that it is older than those that would be
-        // deleted.
-        if (current.entry().equals(saved)) {
-            archive.keep(plan.keep(), current.entry());
+        // deleted. If the endpoints lead to two clusters, a backup is saved in each round, and would soon replace all
+        // others.
+        if (current.entry().equals(saved) && current.summary().epochId() == epochId) {
+            archive.keep(plan.keep(), current, contents);
         }
         client.writeDirect(Change.register(BackupInstance.last(folder, plan.every(), current)));
     }
 
-    /** Returns the newest backup, which is saved now if the last one is too old. */
-    private Whole current(Instant now) throws IOException {
-        Optional<Whole> last = archive.newestWhole(now);
+    private void countForeign(Contents contents, Whole own) {
+        int count =
+                contents.whole().size() - contents.of(own.summary().epochId()).size();
+        if (count > 0 && count != foreign) {
+            context.output()
+                    .talk("warning: " + folder + ": " + RegularBackup.foreignText(count)
+                            + "; they are never deleted: see with 'muster backup inspect' whether the cluster has lost its"
+                            + " data, and otherwise move them to another folder");
+        }
+        foreign = count;
+    }
+
+    /** Returns the newest backup of the epoch, which is saved now if there is none or the last one is too old. */
+    private Whole current(long epochId, Instant now) throws IOException {
+        Optional<Whole> last = archive.newestWhole(epochId, now);
         if (last.isPresent()) {
             newest = last;
             if (plan.untilDue(last.get().entry().time(), now).compareTo(Duration.ZERO) > 0) {
                 return last.get();
             }
         }
-        Entry next = archive.next(now);
-        BackupSummary summary = BackupCommand.save(context, client, next.file(), Consistency.LINEARIZABLE);
-        saved = next;
-        BackupCommand.showSaved(context.output(), next.file(), summary);
-        return new Whole(next, summary);
+        Whole added =
+                archive.add(epochId, now, file -> BackupCommand.save(context, client, file, Consistency.LINEARIZABLE));
+        saved = added.entry();
+        BackupCommand.showSaved(context.output(), added.entry().file(), added.summary());
+        return added;
     }
 
     private static CliException damage(List<IOException> damaged) {

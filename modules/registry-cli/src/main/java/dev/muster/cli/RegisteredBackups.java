@@ -8,6 +8,7 @@ import dev.muster.cli.output.RegularBackup;
 import dev.muster.client.Consistency;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.LookupQuery;
+import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
@@ -45,14 +46,28 @@ final class RegisteredBackups {
 
     private static List<ServiceInstance> instances(MusterClient client) {
         try {
-            return client.lookup(LookupQuery.of(BackupInstance.SERVICE)
-                            .namespace(BackupInstance.NAMESPACE)
-                            .withNotServing()
-                            .consistency(Consistency.LOCAL))
-                    .instances();
+            LookupResult found = client.lookup(LookupQuery.of(BackupInstance.SERVICE)
+                    .namespace(BackupInstance.NAMESPACE)
+                    .withNotServing()
+                    .consistency(Consistency.LOCAL));
+            String epoch = Long.toHexString(found.position().epochId());
+            return found.instances().stream()
+                    .map(instance -> within(epoch, instance))
+                    .toList();
         } catch (MusterException unavailable) {
             return List.of();
         }
+    }
+
+    /** A restored cluster has the instances of the former one, whose backups are not its own. */
+    private static ServiceInstance within(String epoch, ServiceInstance instance) {
+        Map<String, String> metadata = new HashMap<>(instance.metadata());
+        if (metadata.getOrDefault(BackupInstance.EPOCH, epoch).equals(epoch)) {
+            return instance;
+        }
+        metadata.remove(BackupInstance.LAST_GOOD);
+        metadata.remove(BackupInstance.REVISION);
+        return instance.metadata(metadata);
     }
 
     private static boolean isLast(ServiceInstance instance) {
@@ -80,6 +95,7 @@ final class RegisteredBackups {
                 lastGood,
                 age,
                 interval.get(),
+                number(instance, BackupInstance.FOREIGN),
                 problem);
     }
 
@@ -100,8 +116,7 @@ final class RegisteredBackups {
 
     private static BackupLag lag(ServiceInstance instance, long newest) {
         Map<String, String> metadata = instance.metadata();
-        String revision = metadata.getOrDefault(BackupInstance.REVISION, "");
-        long durable = revision.matches("[0-9]{1,18}") ? Long.parseLong(revision) : 0;
+        long durable = number(instance, BackupInstance.REVISION);
         // The update of the metadata creates a revision of its own, which does not count as missing.
         long ownUpdate = instance.listing().modifyRevision() > durable ? 1 : 0;
         return new BackupLag(
@@ -110,6 +125,11 @@ final class RegisteredBackups {
                 durable,
                 Math.max(0, newest - durable - ownUpdate),
                 instance.status() == InstanceStatus.DOWN);
+    }
+
+    private static long number(ServiceInstance instance, String key) {
+        String text = instance.metadata().getOrDefault(key, "");
+        return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
     }
 
     /** Anybody who may register this service can write anything into its metadata. */

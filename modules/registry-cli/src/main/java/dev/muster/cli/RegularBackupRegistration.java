@@ -23,11 +23,14 @@ final class RegularBackupRegistration implements AutoCloseable {
     private static final int MAX_PROBLEM_CHARS = 500;
 
     private final MusterClient client;
+    private final ServiceInstance folder;
     private final CompletableFuture<Void> replaced = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> registered = new CompletableFuture<>();
     private Registration registration;
 
     private RegularBackupRegistration(MusterClient client, ServiceInstance instance) {
         this.client = client;
+        this.folder = instance;
         this.registration = announce(instance);
     }
 
@@ -42,14 +45,24 @@ final class RegularBackupRegistration implements AutoCloseable {
         return replaced;
     }
 
+    /** Completes when the folder is registered, for the first time or again, after the last {@link #forgetRegistered}. */
+    CompletableFuture<Void> registered() {
+        return registered;
+    }
+
+    void forgetRegistered() {
+        registered = new CompletableFuture<>();
+    }
+
     /** Publishes the result of a round. Returns at once; the client repeats it until the registry has it. */
     void report(BackupRound.Result result) {
-        ServiceInstance before = registration.instance();
         Map<String, String> metadata = new TreeMap<>(result.newest()
-                .map(newest -> BackupInstance.withLastGood(before, newest))
-                .orElse(before)
+                .map(newest -> BackupInstance.withLastGood(folder, newest))
+                .orElse(folder)
                 .metadata());
-        metadata.remove(BackupInstance.PROBLEM);
+        if (result.foreign() > 0) {
+            metadata.put(BackupInstance.FOREIGN, Integer.toString(result.foreign()));
+        }
         if (!result.problem().isEmpty()) {
             metadata.put(BackupInstance.PROBLEM, shorten(TerminalText.line(result.problem())));
         }
@@ -74,6 +87,8 @@ final class RegularBackupRegistration implements AutoCloseable {
         var unused = announced.onState(state -> {
             if (state == Registration.State.FENCED) {
                 replaced.complete(null);
+            } else if (state == Registration.State.REGISTERED) {
+                registered.complete(null);
             }
         });
         return announced;

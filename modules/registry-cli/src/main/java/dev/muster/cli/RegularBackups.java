@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
-import dev.muster.backup.BackupArchive.Whole;
 import dev.muster.cli.BackupRound.Result;
 import dev.muster.cli.output.Durations;
 import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,29 +21,32 @@ import java.util.concurrent.TimeUnit;
  * thread-safe.
  */
 final class RegularBackups {
-    /** The computer can sleep, and its clock can be changed, while this process waits for the next backup. */
-    private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofMinutes(1);
+    /** While this process waits for the next backup, the computer can sleep, and its clock and the cluster can change. */
+    private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
     /** How long an interrupted round may take to delete its temporary files. */
     private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(5);
 
     private final Context context;
+    private final MusterClient client;
     private final Path folder;
     private final BackupPlan plan;
     private final Duration roundTime;
     private final BackupRound round;
     private final RegularBackupRegistration registration;
     private final ExecutorService worker = Executors.newSingleThreadExecutor(task -> new Thread(task, "backup-round"));
-    private Optional<Whole> newest = Optional.empty();
+    private Result last = new Result(Optional.empty(), 0, "");
 
     private RegularBackups(
             Context context,
+            MusterClient client,
             Path folder,
             BackupPlan plan,
             Duration roundTime,
             BackupRound round,
             RegularBackupRegistration registration) {
         this.context = context;
+        this.client = client;
         this.folder = folder;
         this.plan = plan;
         this.roundTime = roundTime;
@@ -62,6 +65,7 @@ final class RegularBackups {
                 RegularBackupRegistration.announce(client, folder, plan.every())) {
             return new RegularBackups(
                             context,
+                            client,
                             folder,
                             plan,
                             roundTime,
@@ -97,14 +101,13 @@ final class RegularBackups {
             String problem = "the backup still runs after " + Durations.human(roundTime)
                     + "; check whether the disk of this folder hangs";
             context.output().talk(now() + " " + problem);
-            registration.report(new Result(newest, problem));
+            registration.report(new Result(last.newest(), last.foreign(), problem));
             awaitStopOr(result, StopSignal.UNLIMITED);
         }
         if (!result.isDone()) {
             return true;
         }
-        Result last = result.join();
-        newest = last.newest();
+        last = result.join();
         registration.report(last);
         if (last.problem().isEmpty()) {
             return awaitNext();
@@ -114,20 +117,37 @@ final class RegularBackups {
         return awaitStopOr(new CompletableFuture<>(), plan.retry());
     }
 
+    /** Waits until a backup is due, or the cluster has another epoch. Returns whether to stop. */
     private boolean awaitNext() {
         Duration left = untilNext();
         while (left.compareTo(Duration.ZERO) > 0) {
-            Duration pause = left.compareTo(CLOCK_CHECK_INTERVAL) < 0 ? left : CLOCK_CHECK_INTERVAL;
-            if (awaitStopOr(new CompletableFuture<>(), pause)) {
+            Duration pause = left.compareTo(CHECK_INTERVAL) < 0 ? left : CHECK_INTERVAL;
+            // The client registers the folder anew when it moves to another cluster.
+            CompletableFuture<Void> registered = registration.registered();
+            if (awaitStopOr(registered, pause) && !registered.isDone()) {
                 return true;
             }
-            left = untilNext();
+            registration.forgetRegistered();
+            left = hasOtherEpoch() ? Duration.ZERO : untilNext();
         }
         return false;
     }
 
+    private boolean hasOtherEpoch() {
+        try {
+            long epochId = ClusterEpoch.ask(client);
+            return last.newest()
+                    .filter(newest -> newest.summary().epochId() == epochId)
+                    .isEmpty();
+        } catch (MusterException unknown) {
+            // No backup could be saved either. The next check asks again, and the next round reports a failure.
+            return false;
+        }
+    }
+
     private Duration untilNext() {
-        return newest.map(last -> plan.untilDue(last.entry().time(), Instant.now()))
+        return last.newest()
+                .map(newest -> plan.untilDue(newest.entry().time(), Instant.now()))
                 .orElse(Duration.ZERO);
     }
 

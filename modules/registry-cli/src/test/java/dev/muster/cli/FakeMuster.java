@@ -42,7 +42,7 @@ final class FakeMuster implements MusterClient {
     final CompletableFuture<FakeRegistration> registration = new CompletableFuture<>();
     final List<ServiceSummary> services = new ArrayList<>();
     final List<Object> asked = Collections.synchronizedList(new ArrayList<>());
-    LookupResult lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, List.of(), false, 0, 0);
+    volatile LookupResult lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, List.of(), false, 0, 0);
 
     /** Runs in a followed backup, between its last piece and the failure of the node. */
     Runnable whileSilent = () -> {};
@@ -58,7 +58,7 @@ final class FakeMuster implements MusterClient {
     volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
 
     final List<byte[]> pieces = new ArrayList<>();
-    byte[] backup = {};
+    volatile byte[] backup = {};
 
     volatile @Nullable RuntimeException refusal;
 

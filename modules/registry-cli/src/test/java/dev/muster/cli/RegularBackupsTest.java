@@ -10,7 +10,9 @@ import dev.muster.client.Change;
 import dev.muster.client.Consistency;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
+import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException.Reason;
+import dev.muster.client.Position;
 import dev.muster.client.Registration.State;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,10 +34,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(180)
+@Timeout(60)
 final class RegularBackupsTest {
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(90);
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
     private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private static final long OTHER_EPOCH = 8;
 
     @TempDir
     private Path root;
@@ -116,17 +120,69 @@ final class RegularBackupsTest {
         assertThat(files()).containsExactlyInAnyOrder(earlier, later);
     }
 
+    /** The same holds on the first day after a restore, which also starts another epoch. */
+    @Test
+    void backupsOfAnotherClusterAreNeitherReportedNorDeleted() throws IOException {
+        Path own = save("2026-01-01T000000Z");
+        Path oldForeign = saveForeign("2025-01-01T000000Z");
+        Path youngForeign = saveForeign(name(Instant.now().minusSeconds(3600)));
+
+        run("--keep", "1");
+
+        Map<String, String> report = metadata(awaitReport(InstanceStatus.UP));
+        assertThat(files())
+                .containsExactlyInAnyOrder(oldForeign, youngForeign, lastGood(report))
+                .doesNotContain(own);
+        assertThat(report).containsEntry("foreign", "2");
+        assertThat(shell.talk.toString()).contains("warning: " + folder + ": 2 backups of another cluster or epoch");
+    }
+
+    @Test
+    void aClusterThatReplacesTheFormerOneIsSavedAtOnce() throws IOException {
+        run("--keep", "1");
+        Path former = lastGood(metadata(awaitReport(InstanceStatus.UP)));
+
+        shell.muster.backup = SampleBackup.bytes(OTHER_EPOCH);
+        shell.muster.lookup = new LookupResult(new Position(OTHER_EPOCH, 1, 1), Duration.ZERO, List.of(), false, 0, 0);
+        shell.muster.registration.join().become(State.REGISTERED);
+
+        await().atMost(INTERVAL)
+                .until(() -> metadata(awaitReport(InstanceStatus.UP)).containsKey("foreign"));
+        Path next = lastGood(metadata(awaitReport(InstanceStatus.UP)));
+        assertThat(files()).containsExactlyInAnyOrder(former, next);
+        assertThat(former).hasBinaryContent(SampleBackup.bytes());
+        assertThat(next).hasBinaryContent(SampleBackup.bytes(OTHER_EPOCH));
+    }
+
+    @Test
+    void aClusterThatCannotBeSavedHasNoGoodBackupOfTheFormerOne() {
+        run();
+        awaitReport(InstanceStatus.UP);
+
+        shell.muster.backup = new byte[] {1};
+        shell.muster.lookup = new LookupResult(new Position(OTHER_EPOCH, 1, 1), Duration.ZERO, List.of(), false, 0, 0);
+        shell.muster.registration.join().become(State.REGISTERED);
+
+        await().atMost(INTERVAL)
+                .until(() -> metadata(last(shell.muster.registration.join())).containsKey("problem"));
+        assertThat(metadata(awaitReport(InstanceStatus.DOWN))).doesNotContainKeys("last-good", "revision");
+    }
+
     @Test
     void theLastGoodBackupIsRegisteredWithoutALease() {
         run();
 
         Map<String, String> reported = metadata(awaitReport(InstanceStatus.UP));
 
-        assertThat(shell.muster.asked).last().isInstanceOfSatisfying(Change.Register.class, last -> {
-            assertThat(last.instance().id())
-                    .isEqualTo(shell.muster.registration.join().instance().id() + "-last");
-            assertThat(last.instance().metadata()).isEqualTo(reported).containsKeys("interval", "last-good");
-        });
+        assertThat(List.copyOf(shell.muster.asked))
+                .filteredOn(Change.class::isInstance)
+                .last()
+                .isInstanceOfSatisfying(Change.Register.class, last -> {
+                    assertThat(last.instance().id())
+                            .isEqualTo(
+                                    shell.muster.registration.join().instance().id() + "-last");
+                    assertThat(last.instance().metadata()).isEqualTo(reported).containsKeys("interval", "last-good");
+                });
     }
 
     /** Counts rounds instead of seconds: one starts in each interval, and the first one after the damage has to report it. */
@@ -261,11 +317,25 @@ final class RegularBackupsTest {
     void aProgramThatHangsIsKilledAndReported() throws IOException {
         run("--every", "1s", "--then", program("sleep 1000").toString());
 
-        // If a round is delayed by a second, the guard of the program kills it first, and the report has an exit code.
-        await().atMost(LONGEST_WAIT).untilAsserted(() -> {
-            String problem = metadata(awaitReport(InstanceStatus.DOWN)).get("problem");
-            assertThat(problem).contains("killed", "1.0s");
-        });
+        assertThat(metadata(firstReport()).get("problem")).contains("killed", "1.0s");
+    }
+
+    /** While this process stalls, the guard of the program kills it, and this process finds only the exit code. */
+    @Test
+    void aProgramThatIsKilledDuringAStallIsReportedAsHanging() throws IOException {
+        Path pid = root.resolve("pid");
+        run(
+                "--then",
+                program("echo $$ >" + pid + ".new; mv " + pid + ".new " + pid + "; exec sleep 1000")
+                        .toString());
+        await().atMost(LONGEST_WAIT).until(() -> Files.exists(pid));
+
+        shell.skippedNanos.addAndGet(Duration.ofHours(3).toNanos());
+        ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
+                .orElseThrow()
+                .destroyForcibly();
+
+        assertThat(metadata(firstReport()).get("problem")).contains("killed, because it still ran after");
     }
 
     @Test
@@ -360,6 +430,14 @@ final class RegularBackupsTest {
 
     private Path save(String time) throws IOException {
         return Files.write(folder.resolve("muster-" + time + ".backup"), shell.muster.backup);
+    }
+
+    private Path saveForeign(String time) throws IOException {
+        return Files.write(save(time), SampleBackup.bytes(OTHER_EPOCH));
+    }
+
+    private Path lastGood(Map<String, String> report) {
+        return folder.resolve("muster-" + name(Instant.parse(report.get("last-good"))) + ".backup");
     }
 
     private static String name(Instant time) {

@@ -17,6 +17,9 @@ final class Shell {
     /** Names a configuration file that does not exist, so that the test does not depend on a node on this host. */
     final Map<String, String> environment = new HashMap<>(Map.of("MUSTER_CONFIG", "none.yaml"));
 
+    /** Creates the clients of the commands. */
+    Connector connector = muster::connect;
+
     final StopSignal stop = new StopSignal();
 
     /** How far the clock of the commands is ahead. */
@@ -30,8 +33,7 @@ final class Shell {
         data.getBuffer().setLength(0);
         talk.getBuffer().setLength(0);
         Console console = new Console(new PrintWriter(data), new PrintWriter(talk));
-        int exitCode = new Program(
-                        environment, console, muster::connect, stop, () -> System.nanoTime() + skippedNanos.get())
+        int exitCode = new Program(environment, console, connector, stop, () -> System.nanoTime() + skippedNanos.get())
                 .run(arguments);
         return new Run(exitCode, data.toString(), talk.toString());
     }

@@ -175,6 +175,31 @@ final class StatusCommandTest {
                 """.formatted(lastGood));
     }
 
+    /** A restored cluster has the instances of the former one, and a running process registers its last report again. */
+    @Test
+    void backupsOfAnotherEpochAreNotTheGoodOnes() {
+        threeNodes();
+        ServiceInstance folder = ServiceInstance.of(InstanceKey.of("muster", "backup", "b"))
+                .metadata(Map.of("host", "vault", "folder", "/b", "interval", "PT24H"))
+                .metadata(
+                        "last-good",
+                        Instant.now().minus(Duration.ofMinutes(200)).toString());
+        shell.muster.lookup = new LookupResult(
+                FakeCluster.POSITION,
+                Duration.ZERO,
+                List.of(
+                        folder.metadata("epoch", "8"),
+                        folder.metadata("epoch", "feedbeef").metadata("foreign", "2")),
+                true,
+                0,
+                0);
+
+        assertThat(shell.run("status").talk()).isEqualTo("""
+                backup in vault:/b: no good one yet
+                warning: backup in vault:/b: 2 backups of another cluster or epoch are there, too; last good one 3 h ago
+                """);
+    }
+
     @Test
     void regularBackupIsTooOldSoonAfterItsInterval() {
         threeNodes();

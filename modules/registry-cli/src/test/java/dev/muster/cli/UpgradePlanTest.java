@@ -69,7 +69,7 @@ final class UpgradePlanTest {
         ClusterNodes cluster = ClusterNodes.query(shell.muster.cluster);
         assertThat(UpgradePlan.warnings(
                         cluster,
-                        List.of(new RegularBackup(lag, Optional.empty(), Duration.ZERO, Duration.ofDays(1), ""))))
+                        List.of(new RegularBackup(lag, Optional.empty(), Duration.ZERO, Duration.ofDays(1), 0, ""))))
                 .singleElement()
                 .asString()
                 .startsWith("no recent backup is known");

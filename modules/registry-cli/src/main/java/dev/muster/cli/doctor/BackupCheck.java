@@ -2,6 +2,8 @@
 package dev.muster.cli.doctor;
 
 import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.RegularBackup;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Checks the backups that are registered in the cluster. */
@@ -22,12 +24,21 @@ final class BackupCheck implements Check {
                     "no backup is registered, or this caller may not see it",
                     "save one each night with 'muster backup schedule', or each change with 'muster backup follow'"));
         }
-        return backups.stream()
-                .filter(backup -> !backup.problem().isEmpty())
-                .map(backup -> Finding.warning(
+        List<Finding> findings = new ArrayList<>();
+        for (BackupReport backup : backups) {
+            if (!backup.problem().isEmpty()) {
+                findings.add(Finding.warning(
                         SUBJECT,
                         "the " + backup.place() + ": " + backup.problem(),
-                        "see that the backup runs on " + backup.host() + ", and that its disk has room"))
-                .toList();
+                        "see that the backup runs on " + backup.host() + ", and that its disk has room"));
+            }
+            if (backup instanceof RegularBackup regular && regular.foreign() > 0) {
+                findings.add(Finding.note(
+                        SUBJECT,
+                        "the " + backup.place() + ": " + RegularBackup.foreignText(regular.foreign()),
+                        "if this cluster has lost its data, restore one; otherwise move them to another folder"));
+            }
+        }
+        return findings;
     }
 }

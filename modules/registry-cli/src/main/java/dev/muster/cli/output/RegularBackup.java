@@ -13,10 +13,19 @@ import java.util.Optional;
  * @param lastGood when the newest good backup was started; empty before the first one
  * @param age the time since then
  * @param interval the time between two backups
+ * @param foreign the number of backups of other clusters or epochs in the folder
  * @param problem why the last attempt failed; empty if it succeeded
  */
-public record RegularBackup(BackupLag lag, Optional<Instant> lastGood, Duration age, Duration interval, String problem)
+public record RegularBackup(
+        BackupLag lag, Optional<Instant> lastGood, Duration age, Duration interval, long foreign, String problem)
         implements BackupReport {
+    /** Says that a folder has this number of backups of other clusters or epochs. */
+    public static String foreignText(long count) {
+        return count == 1
+                ? "1 backup of another cluster or epoch is there, too"
+                : count + " backups of another cluster or epoch are there, too";
+    }
+
     @Override
     public String host() {
         return lag.host();
@@ -38,13 +47,17 @@ public record RegularBackup(BackupLag lag, Optional<Instant> lastGood, Duration 
         String place = place() + ": ";
         String newest = lastGood.map(time -> "last good one " + Durations.rough(age) + " ago")
                 .orElse("no good one yet");
-        return problem.isEmpty() ? place + newest : "warning: " + place + problem + "; " + newest;
+        String warnings = (problem.isEmpty() ? "" : problem + "; ") + (foreign == 0 ? "" : foreignText(foreign) + "; ");
+        return warnings.isEmpty() ? place + newest : "warning: " + place + warnings + newest;
     }
 
     @Override
     public JsonObject json() {
         JsonFields fields = lag.fields().millis("intervalMillis", interval).text("problem", problem);
         lastGood.ifPresent(time -> fields.time("lastGood", time));
+        if (foreign > 0) {
+            fields.number("foreign", foreign);
+        }
         return fields.toObject();
     }
 }

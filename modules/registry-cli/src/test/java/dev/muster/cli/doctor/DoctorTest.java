@@ -165,8 +165,12 @@ final class DoctorTest {
         finds("warning: the backup in delta:/backups: 900 revisions behind", "runs on delta");
         host.backups.set(
                 0,
-                new RegularBackup(lag, Optional.empty(), Duration.ZERO, Duration.ofDays(1), "No space left on device"));
+                new RegularBackup(
+                        lag, Optional.empty(), Duration.ZERO, Duration.ofDays(1), 0, "No space left on device"));
         finds("warning: the backup in delta:/backups: No space left on device", "its disk has room");
+        host.backups.clear();
+        host.backups.add(new RegularBackup(lag, Optional.empty(), Duration.ZERO, Duration.ofDays(1), 1, ""));
+        finds("note: the backup in delta:/backups: 1 backup of another cluster or epoch", "restore one");
         host.backups.clear();
         finds("note: no backup is registered", "'muster backup schedule'");
     }
