@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,17 +33,27 @@ final class StandbyCommand {
                 "Run this where 'muster backup follow' ran, after you have stopped it. Shows up to which revision the backup "
                         + "goes, and how far it was behind. Without --yes, the command changes nothing.",
                 "Refused while a node of the first site answers: the command asks the nodes in --endpoints, and the members "
-                        + "that the backup knows. A site that only this host cannot reach does not answer either, so "
+                        + "that the backup knows. Only a refused connection or a timeout counts as no answer. "
+                        + "A site that only this host cannot reach does not answer either, so "
                         + "make sure that its nodes are stopped or have the setting 'standby'.",
                 "Afterwards the folder cannot be continued. Follow the new cluster with a new one."
             })
     int promote(
             @Parameters(paramLabel = "FOLDER", description = "The folder of 'muster backup follow'.") Path folder,
             @Parameters(paramLabel = "FILE", description = "The new backup file, outside of the folder.") Path file,
-            @Option(names = "--yes", description = "Confirms that the first site is lost.") boolean yes) {
+            @Option(names = "--yes", description = "Confirms that the first site is lost.") boolean yes,
+            @Option(
+                            names = "--lost",
+                            split = ",",
+                            paramLabel = "HOST:PORT",
+                            description = "Addresses that cannot be asked, or at which another program answers. "
+                                    + "Confirms that you have made sure that no node of the first site runs there.")
+                    @Nullable
+                    List<String> lost) {
         try (Promotion promotion = Promotion.open(folder)) {
             BackupSummary backup = promotion.backup();
-            FirstSite first = FirstSite.ask(context, backup.clusterId(), promotion.contact());
+            FirstSite first =
+                    FirstSite.ask(context, backup.clusterId(), promotion.contact(), lost == null ? List.of() : lost);
             first.requireSilence();
             Output output = context.outputBeside(file);
             PromotionView view =

@@ -2,22 +2,27 @@
 package dev.muster.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import dev.muster.backup.FollowedSite;
 import dev.muster.cli.Shell.Run;
-import dev.muster.client.Member;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeRole;
 import dev.muster.client.NodeStatus;
-import dev.muster.v1.FollowBackupResponse;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +32,8 @@ final class StandbyCommandTest {
     private Path root;
 
     private final Shell shell = new Shell();
+    private final Socket closedPort = new Socket();
+    private String address = "";
     private Path folder = Path.of("");
     private Path file = Path.of("");
 
@@ -35,16 +42,15 @@ final class StandbyCommandTest {
     void follow() throws IOException {
         folder = root.resolve("followed");
         file = root.resolve("promoted.backup");
-        shell.muster.pieces.add(FollowBackupResponse.newBuilder()
-                .setBaseBegins(true)
-                .setChunk(ByteString.copyFrom(SampleBackup.bytes()))
-                .setBaseEnds(true)
-                .setResumeToken(ByteString.copyFromUtf8("here"))
-                .build()
-                .toByteArray());
-        shell.muster.cluster.members.add(new Member("a", "s-a", "127.0.0.1:7440", "127.0.0.1:7441", true));
-        assertThat(shell.run("backup", "follow", folder.toString()).exitCode()).isZero();
-        shell.muster.cluster.elsewhere.add(FakeCluster.down(7440));
+        closedPort.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        address = FakeCluster.address(closedPort.getLocalPort());
+        SampleBackup.follow(folder, address);
+        shell.muster.cluster.elsewhere.add(FakeCluster.down(closedPort.getLocalPort()));
+    }
+
+    @AfterEach
+    void freePort() throws IOException {
+        closedPort.close();
     }
 
     @Test
@@ -61,7 +67,7 @@ final class StandbyCommandTest {
                 .contains(
                         "last contact to the first site: 20",
                         "the backup was 811 revisions behind\n",
-                        "127.0.0.1:7440 does not answer: connection refused\n",
+                        address + " does not answer: connection refused\n",
                         "make sure that no node of the first site runs",
                         "nothing was changed: repeat the command with --yes\n");
         assertThat(files()).isEqualTo(before);
@@ -90,25 +96,44 @@ final class StandbyCommandTest {
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.REFUSED.number());
         assertThat(run.talk())
-                .startsWith("the first site still answers at 127.0.0.1:7440")
+                .startsWith("the first site still answers at " + address)
                 .contains("hosts.sh down");
+        assertThat(promote("--yes", "--lost", address).exitCode()).isEqualTo(ExitCode.REFUSED.number());
         assertThat(file).doesNotExist();
 
         shell.muster.cluster.elsewhere.set(0, answer("another"));
         run = promote("--yes");
         assertThat(run.exitCode()).isZero();
-        assertThat(run.talk()).contains("127.0.0.1:7440 is a node of another cluster\n");
+        assertThat(run.talk()).contains(address + " is a node of another cluster\n");
     }
 
     @Test
     void aTimeoutIsNoAnswerButARefusalIs() {
         shell.muster.cluster.elsewhere.set(
-                0, NodeAnswer.failed("127.0.0.1:7440", FakeMuster.refused(Reason.UNAUTHENTICATED, "unknown token")));
+                0, NodeAnswer.failed(address, FakeMuster.refused(Reason.UNAUTHENTICATED, "unknown token")));
         assertThat(promote().exitCode()).isEqualTo(ExitCode.REFUSED.number());
 
         shell.muster.cluster.elsewhere.set(
-                0, NodeAnswer.failed("127.0.0.1:7440", FakeMuster.refused(Reason.UNAVAILABLE, "no answer in time")));
+                0, NodeAnswer.failed(address, FakeMuster.refused(Reason.UNAVAILABLE, "no answer in time")));
         assertThat(promote().exitCode()).isZero();
+    }
+
+    /** The name servers may be all that was lost. */
+    @Test
+    void aNameThatCannotBeResolvedProvesNothing() {
+        List<NodeAnswer<NodeStatus>> answers =
+                List.of(NodeAnswer.failed("alpha:7440", FakeCluster.unavailable("the host name cannot be resolved")));
+        PortProbe probe = new PortProbe(Duration.ZERO, host -> {
+            throw new UnknownHostException(host);
+        });
+
+        assertThatThrownBy(FirstSite.of("cluster-a", answers, List.of(), probe)::requireSilence)
+                .hasMessageContainingAll(
+                        "alpha:7440 could not be asked: the host name cannot be resolved", "--lost alpha:7440");
+        FirstSite vouched = FirstSite.of("cluster-a", answers, List.of("alpha:7440"), probe);
+        vouched.requireSilence();
+        assertThat(vouched.lines())
+                .containsExactly("alpha:7440 is lost, as --lost says: the host name cannot be resolved");
     }
 
     @Test
@@ -127,7 +152,7 @@ final class StandbyCommandTest {
         Files.delete(folder.resolve("site/contact"));
 
         Run unknown = promote();
-        Run named = promote("--endpoints", "127.0.0.1:7440");
+        Run named = promote("--endpoints", address);
 
         assertThat(unknown.exitCode()).isEqualTo(ExitCode.INVALID.number());
         assertThat(unknown.talk()).contains("expected: --endpoints HOST:PORT,...");
@@ -175,8 +200,8 @@ final class StandbyCommandTest {
         assertThat(shell.run("backup", "follow", folder.toString()).exitCode()).isZero();
     }
 
-    private static NodeAnswer<NodeStatus> answer(String cluster) {
-        return NodeAnswer.of("127.0.0.1:7440", FakeCluster.status(cluster, "a", NodeRole.LEADER, "a", true));
+    private NodeAnswer<NodeStatus> answer(String cluster) {
+        return NodeAnswer.of(address, FakeCluster.status(cluster, "a", NodeRole.LEADER, "a", true));
     }
 
     private Run promote(String... options) {
