@@ -25,6 +25,9 @@ import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -35,6 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class PemFileTest {
+    private static final Path KEYS = Path.of("src", "test", "resources", "keys");
+
     @TempDir
     private Path folder;
 
@@ -76,7 +81,7 @@ final class PemFileTest {
     @ParameterizedTest
     @CsvSource({"RSA,2048", "RSA,4096", "EC,256", "EC,384", "EC,521"})
     void keyCanHaveTheFormatOfItsAlgorithm(String algorithm, int bits) throws Exception {
-        KeyPair pair = generate(algorithm, bits);
+        KeyPair pair = keyPair(algorithm, bits);
 
         Files.writeString(key, "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n");
         Files.writeString(key, traditional(pair.getPrivate()), StandardOpenOption.APPEND);
@@ -87,7 +92,7 @@ final class PemFileTest {
 
     @Test
     void keyOfAnotherCertificateIsRejectedInEachFormat() throws Exception {
-        for (KeyPair other : List.of(generate("EC", 256), generate("EC", 384), generate("RSA", 2048))) {
+        for (KeyPair other : List.of(keyPair("EC", 256), keyPair("EC", 384), keyPair("RSA", 2048))) {
             Files.writeString(key, traditional(other.getPrivate()));
 
             assertThatThrownBy(() -> PemFile.readKey(key, read(certificate)))
@@ -120,6 +125,17 @@ final class PemFileTest {
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("password")
                     .hasMessageContaining("openssl pkcs8 -topk8 -nocrypt");
+        }
+    }
+
+    /** RSA keys are stored, because generating one takes seconds. */
+    private static KeyPair keyPair(String algorithm, int bits) throws GeneralSecurityException, IOException {
+        return algorithm.equals("RSA") ? stored("test-key-rsa-" + bits + ".pem") : generate(algorithm, bits);
+    }
+
+    private static KeyPair stored(String name) throws IOException {
+        try (PEMParser file = new PEMParser(Files.newBufferedReader(KEYS.resolve(name)))) {
+            return new JcaPEMKeyConverter().getKeyPair((PEMKeyPair) file.readObject());
         }
     }
 
