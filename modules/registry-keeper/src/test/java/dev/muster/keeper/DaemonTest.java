@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("long")
 final class DaemonTest {
     private TestHost host;
     private long unit;
@@ -43,7 +44,6 @@ final class DaemonTest {
         await().atMost(TestHost.TIMEOUT).until(() -> host.daemon().isEmpty());
     }
 
-    @Tag("long")
     @Test
     void killedKeeperIsFollowedByAnotherAndSoIsItsWatcherUntilItIsToldToEnd() throws Exception {
         host.startDaemon();

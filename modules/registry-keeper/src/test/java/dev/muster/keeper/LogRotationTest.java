@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +37,7 @@ final class LogRotationTest {
         host.close();
     }
 
+    @Tag("long")
     @Test
     void logOfARunningUnitIsBoundedAndLosesNoLineAlsoUnderTheNextKeeper() throws Exception {
         // The unit prints half of the lines, waits for this file, and prints the rest.
@@ -57,9 +60,11 @@ final class LogRotationTest {
         // The first line may be truncated.
         int first = Integer.parseInt(lines.get(1));
         assertThat(first).isGreaterThan(1);
-        for (int i = 1; i < lines.size(); i++) {
-            assertThat(lines.get(i)).isEqualTo(Integer.toString(first + i - 1));
-        }
+        assertThat(IntStream.range(1, lines.size())
+                        .filter(i -> !lines.get(i).equals(Integer.toString(first + i - 1)))
+                        .findFirst())
+                .as("the first line that does not follow the one before it")
+                .isEmpty();
     }
 
     @Test

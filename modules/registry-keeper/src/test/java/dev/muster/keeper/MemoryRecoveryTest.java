@@ -11,6 +11,7 @@ import dev.muster.keeper.memory.AttachException;
 import dev.muster.keeper.memory.AttachedJvm;
 import dev.muster.keeper.memory.FaultyService;
 import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.process.TestSignals;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -47,18 +49,14 @@ final class MemoryRecoveryTest {
     }
 
     @Test
-    void largerInstanceServesBeforeTheOneThatRanOutOfHeapIsDestroyed() throws Exception {
-        // The old process lives only for this time after the swap, and the test has to see both.
-        unit("auto", 3, "10s");
+    void instanceThatRanOutOfHeapIsReplacedByALargerOne() throws Exception {
+        unit("auto", 3, "200ms");
         host.start();
         long old = host.awaitReady("orders");
         var unused = get("/oom?caught=true");
         long next = host.awaitRestarted("orders", old);
 
         assertThat(get("/ping").join().statusCode()).isEqualTo(200);
-        assertThat(TestHost.isAlive(old))
-                .as("the old process while the new one serves")
-                .isTrue();
         awaitIncident(AFTER);
         assertThat(TestHost.isAlive(old)).isFalse();
         assertThat(host.pid("orders")).isEqualTo(next);
@@ -72,6 +70,7 @@ final class MemoryRecoveryTest {
         assertBundleComplete(incidents.get(0).split(" ", -1)[1]);
     }
 
+    @Tag("long")
     @Test
     void deeperStackIsGivenToTheNextAndRememberedByTheNextKeeper() throws Exception {
         unit("auto", 3, "0s");
@@ -85,13 +84,14 @@ final class MemoryRecoveryTest {
         host.stop();
         host.start();
         assertThat(host.awaitReady("orders")).isEqualTo(next);
-        TestHost.signal("KILL", next);
+        TestSignals.send("KILL", next);
         assertThat(flags(host.awaitRestarted("orders", next))).contains("ThreadStackSize=1180");
         assertThat(host.incidents("orders").stream().filter(line -> line.startsWith(BEFORE)))
                 .as("the next keeper does not report handled errors again")
                 .hasSize(1);
     }
 
+    @Tag("long")
     @Test
     void atTheMaximumTheProcessGoesOnAndTheReasonIsTold() throws Exception {
         unit("auto", 0, "0s");
@@ -105,6 +105,7 @@ final class MemoryRecoveryTest {
         assertThat(get("/ping").join().statusCode()).isEqualTo(200);
     }
 
+    @Tag("long")
     @Test
     void unitWithAFixedPortIsStoppedBeforeTheLargerOneStarts() throws Exception {
         unit(Integer.toString(FreePorts.next()), 3, "0s");
@@ -121,6 +122,7 @@ final class MemoryRecoveryTest {
         assertThat(host.incidents("orders").get(1)).contains("OK: pid " + next);
     }
 
+    @Tag("long")
     @Test
     void keeperKilledAfterTheSwapIsFollowedByOneThatKeepsTheNewProcessAndEndsTheOld() throws Exception {
         unit("auto", 3, "10m");
@@ -139,6 +141,7 @@ final class MemoryRecoveryTest {
         assertThat(host.incidents("orders").get(1)).startsWith("INTERRUPTED");
     }
 
+    @Tag("long")
     @Test
     void keeperKilledBeforeTheSwapIsFollowedByOneThatKeepsTheOldProcessAndEndsTheNew() throws Exception {
         long old = startUnreadySecondProcess();
@@ -154,11 +157,12 @@ final class MemoryRecoveryTest {
         assertThat(host.incidents("orders").get(1)).startsWith("INTERRUPTED");
     }
 
+    @Tag("long")
     @Test
     void processThatEndsBeforeItsSuccessorServesIsStartedAgainWithTheNewSize() throws Exception {
         long old = startUnreadySecondProcess();
         long second = secondPid();
-        TestHost.signal("KILL", old);
+        TestSignals.send("KILL", old);
         await().atMost(TestHost.TIMEOUT)
                 .until(() -> host.pid("orders") != old && host.pid("orders") != 0 && !TestHost.isAlive(second));
 
@@ -167,14 +171,19 @@ final class MemoryRecoveryTest {
         assertThat(host.incidents("orders")).anyMatch(line -> line.startsWith("INTERRUPTED"));
     }
 
+    @Tag("long")
     @Test
-    void processWhoseSuccessorEndsWhileItDrainsServesAgain() throws Exception {
+    void processDrainsWhileItsSuccessorServesAndServesAgainIfThatEnds() throws Exception {
         unit("auto", 3, "10m");
         host.start();
         long old = host.awaitReady("orders");
         var unused = get("/oom?caught=true");
         long next = host.awaitRestarted("orders", old);
-        TestHost.signal("KILL", next);
+        assertThat(get("/ping").join().statusCode()).isEqualTo(200);
+        assertThat(TestHost.isAlive(old))
+                .as("the old process while the new one serves")
+                .isTrue();
+        TestSignals.send("KILL", next);
         awaitIncident(AFTER);
 
         assertThat(host.awaitReady("orders")).isEqualTo(old);
@@ -186,6 +195,7 @@ final class MemoryRecoveryTest {
         assertThat(host.incidents("orders").get(1)).contains("FAILED: ", "the old one serves again");
     }
 
+    @Tag("long")
     @Test
     void operatorsStopEndsBothProcesses() throws Exception {
         long old = startUnreadySecondProcess();

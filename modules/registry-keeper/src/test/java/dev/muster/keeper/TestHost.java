@@ -222,10 +222,6 @@ final class TestHost {
         return Files.exists(log) ? Files.readString(log) : "";
     }
 
-    static void signal(String name, long pid) throws Exception {
-        new ProcessBuilder("/bin/kill", "-s", name, Long.toString(pid)).start().waitFor();
-    }
-
     static boolean isAlive(long pid) {
         return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent()
                 && !state(pid).equals("Z");

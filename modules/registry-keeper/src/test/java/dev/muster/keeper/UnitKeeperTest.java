@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.keeper.disk.ChecksummedFile;
+import dev.muster.keeper.process.TestSignals;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,7 +50,7 @@ final class UnitKeeperTest {
         List<Long> millis = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             long start = System.nanoTime();
-            TestHost.signal("KILL", pid);
+            TestSignals.send("KILL", pid);
             pid = host.awaitRestarted("orders", pid);
             millis.add((System.nanoTime() - start) / 1_000_000);
         }
@@ -129,7 +131,7 @@ final class UnitKeeperTest {
         assertThat(host.status("orders").get("starts").getAsLong()).isEqualTo(1);
 
         long start = System.nanoTime();
-        TestHost.signal("KILL", orders);
+        TestSignals.send("KILL", orders);
         host.awaitRestarted("orders", orders);
         System.out.println(
                 "a killed adopted process ran again after " + (System.nanoTime() - start) / 1_000_000 + " ms");
@@ -143,7 +145,7 @@ final class UnitKeeperTest {
         host.start();
         long pid = host.awaitReady("orders");
         host.stop();
-        TestHost.signal("KILL", pid);
+        TestSignals.send("KILL", pid);
         await().until(() -> !TestHost.isAlive(pid));
         host.start();
 
@@ -173,7 +175,7 @@ final class UnitKeeperTest {
         host.unit("orders", SLEEP);
         host.start();
         long pid = host.awaitReady("orders");
-        TestHost.signal("STOP", pid);
+        TestSignals.send("STOP", pid);
 
         host.awaitRestarted("orders", pid);
         assertThat(TestHost.isAlive(pid)).isFalse();
@@ -200,7 +202,7 @@ final class UnitKeeperTest {
                     .toFile();
             assertThat(old.setLastModified(i * 1_000L)).isTrue();
         }
-        TestHost.signal("STOP", pid);
+        TestSignals.send("STOP", pid);
 
         host.awaitRestarted("orders", pid);
         assertThat(dumps.toFile().list()).hasSize(50).contains("old.60.threads").doesNotContain("old.11.threads");
@@ -234,7 +236,7 @@ final class UnitKeeperTest {
         await().atMost(TestHost.TIMEOUT).until(() -> host.log("orders").contains("child"));
         long remainingPid = Long.parseLong(host.log("orders").strip().split(" ", -1)[1]);
         assertThat(TestHost.isAlive(remainingPid)).isTrue();
-        TestHost.signal("KILL", pid);
+        TestSignals.send("KILL", pid);
 
         host.awaitRestarted("orders", pid);
         assertThat(TestHost.isAlive(remainingPid)).isFalse();
@@ -276,6 +278,7 @@ final class UnitKeeperTest {
                         "_");
     }
 
+    @Tag("long")
     @Test
     void wordsThatTheLocaleLacksAreRefusedAndNotChanged() throws Exception {
         host.unit("orders", "argv: [/bin/sh, -c, 'echo \"$1\"; exec sleep 1000', sh, Köln]");
@@ -306,7 +309,7 @@ final class UnitKeeperTest {
         host.start();
         long pid = host.awaitReady("proxy");
         assertThat(Files.readString(pidFile).strip()).isEqualTo(Long.toString(pid));
-        TestHost.signal("KILL", pid);
+        TestSignals.send("KILL", pid);
         long next = host.awaitRestarted("proxy", pid);
         assertThat(host.incidents("proxy").stream().map(line -> line.split(" ", 2)[0]))
                 .containsExactly(
@@ -342,9 +345,8 @@ final class UnitKeeperTest {
     void announcedStartThatNoKeeperFinishedIsToldAsInterrupted() throws Exception {
         host.unit("orders", "argv: [/bin/sleep, 1000]", "ready: {exec: [/bin/false], every: 1s}");
         host.start();
-        host.awaitPhase("orders", "starting");
-        long pid = host.pid("orders");
-        TestHost.signal("KILL", pid);
+        long pid = await().until(() -> host.pid("orders"), started -> started != 0);
+        TestSignals.send("KILL", pid);
         await().atMost(TestHost.TIMEOUT).until(() -> host.incidents("orders").size() == 1);
         host.stop();
         host.start();
@@ -361,7 +363,7 @@ final class UnitKeeperTest {
         host.start();
         long pid = host.awaitReady("orders");
         host.command("{'do': 'pause', 'unit': 'orders', 'millis': 600000}");
-        TestHost.signal("KILL", pid);
+        TestSignals.send("KILL", pid);
         host.awaitPhase("orders", "down");
         awaitRestartsOfWitness();
         assertThat(host.phase("orders")).isEqualTo("down");
@@ -442,7 +444,7 @@ final class UnitKeeperTest {
     private void awaitRestartsOfWitness() throws Exception {
         for (int i = 0; i < 2; i++) {
             long pid = host.awaitReady("witness");
-            TestHost.signal("KILL", pid);
+            TestSignals.send("KILL", pid);
             host.awaitRestarted("witness", pid);
         }
     }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ final class RouteTemplatesTest {
         assertThat(yaml("envoy", List.of())).contains("lb_endpoints=[]");
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"haproxy", "caddy"})
     void theProxyAcceptsItsFile(String name) throws IOException {

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class JournalTest {
-    @TempDir
+    /** The tests of flipped bits open the journal thousands of times, each time with an fsync. */
+    @TempDir(factory = InMemory.class)
     Path folder;
 
     @Test

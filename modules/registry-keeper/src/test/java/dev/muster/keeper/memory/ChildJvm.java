@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.process.TestSignals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -45,11 +46,14 @@ public final class ChildJvm implements AutoCloseable {
         this.port = port;
     }
 
-    /** The JDKs for the tests: version 17, and version 25 if it is installed. */
+    /** The JDK that runs the tests, followed by the other ones of the versions 17 and 25 that are installed. */
     public static List<Path> jdks() {
-        List<Path> homes = new ArrayList<>();
+        List<Path> homes = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"))));
         for (String version : List.of("17", "25")) {
-            find(version).ifPresentOrElse(homes::add, () -> System.out.println("no JDK " + version + " here: skipped"));
+            if (!isVersion(homes.get(0), version)) {
+                find(version)
+                        .ifPresentOrElse(homes::add, () -> System.out.println("no JDK " + version + " here: skipped"));
+            }
         }
         return homes;
     }
@@ -149,15 +153,7 @@ public final class ChildJvm implements AutoCloseable {
 
     /** Sends a signal by name. */
     public void signal(String name) {
-        try {
-            new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-                    .start()
-                    .waitFor();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        TestSignals.send(name, process.pid());
     }
 
     @Override

@@ -77,6 +77,7 @@ final class MemoryWatchTest {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("jdks")
     void errorsThatEndTheirThreadAreSeenWithClassAndMethod(Path jdk) {
@@ -97,6 +98,7 @@ final class MemoryWatchTest {
         }
     }
 
+    @Tag("long")
     @Test
     void healthyJvmIsReportedForNothing() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
@@ -109,6 +111,7 @@ final class MemoryWatchTest {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("jdks")
     void jvmThatWasStartedWithoutOurOptionsIsWatchedAndNothingIsLeftBehind(Path jdk) throws IOException {
@@ -123,6 +126,7 @@ final class MemoryWatchTest {
         }
     }
 
+    @Tag("long")
     @Test
     void whatHappenedWhileNobodyWatchedIsReportedOnceToTheNextWatch() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED)) {
@@ -143,6 +147,7 @@ final class MemoryWatchTest {
         }
     }
 
+    @Tag("long")
     @Test
     void stoppedJvmHoldsUpNobodyAndIsSeenAgainWhenItGoesOn() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
@@ -158,6 +163,7 @@ final class MemoryWatchTest {
         }
     }
 
+    @Tag("long")
     @Test
     void endOfTheProcessEndsTheWatch() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
@@ -200,6 +206,7 @@ final class MemoryWatchTest {
         }
     }
 
+    @Tag("long")
     @Test
     void anotherProcessOfThePidIsNotAsked() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED)) {

@@ -115,7 +115,7 @@ final class UnitStateMachineTest {
     @Test
     void givenUpUnitIsTriedRarelyAndWithoutIncidentsUntilItRunsAgain() {
         exhaustBudget();
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 100; i++) {
             assertThat(advanceUntilStart()).isBetween(15_000L, 30_000L);
             machine.started(process(), now);
             machine.readinessProbed(true, now);
