@@ -19,7 +19,7 @@ final class StateRewindTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void rewoundCatalogEqualsTheEarlierOne(long seed) {
-        List<List<String>> recorded = new ArrayList<>();
+        List<List<Object>> recorded = new ArrayList<>();
         List<Event> events = new ArrayList<>();
         RegistryState newest = run(seed, recorded, events);
 
@@ -36,7 +36,7 @@ final class StateRewindTest {
     }
 
     /** Applies random commands. Records the catalog at each revision, and all events. */
-    private static RegistryState run(long seed, List<List<String>> recorded, List<Event> events) {
+    private static RegistryState run(long seed, List<List<Object>> recorded, List<Event> events) {
         Random random = new Random(seed);
         RandomCommands commands = new RandomCommands(random);
         RegistryState state = RegistryState.empty();
@@ -66,14 +66,14 @@ final class StateRewindTest {
     }
 
     /** Everything that a reader of the catalog can see. */
-    private static List<String> list(RegistryState state) {
-        List<String> list = new ArrayList<>();
+    private static List<Object> list(RegistryState state) {
+        List<Object> list = new ArrayList<>();
         for (ServiceEntry service : state.catalog().services()) {
             if (service.size() > 0) {
                 list.add(service.name() + " changed at " + service.revision() + ", " + service.serving() + " serve");
                 for (InstanceRecord instance : service.instances()) {
                     Lease lease = state.leases().get(instance.lease());
-                    list.add((lease != null && lease.held() ? "held " : "") + instance.toInstance());
+                    list.add(List.of(lease != null && lease.held() ? "held" : "not held", instance.toInstance()));
                 }
             }
         }

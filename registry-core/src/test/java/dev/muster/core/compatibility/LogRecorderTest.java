@@ -22,6 +22,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
  * path. It gets one folder for each feature level. Existing logs are not overwritten. Without FOLDER the tests only
  * check that the logs cover everything.
  */
+@Tag("long")
 final class LogRecorderTest {
     /** Reasons that only the server uses, and the one for a bug in the core. */
     private static final Set<Reason> OTHER_REASONS = EnumSet.of(

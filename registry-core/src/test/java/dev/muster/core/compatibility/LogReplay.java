@@ -44,16 +44,20 @@ final class LogReplay {
     void run(RecordedLog recorded) throws IOException, MalformedEntryException {
         int entries = 0;
         for (Entry entry : recorded.entries()) {
+            RegistryState before = state;
             apply(entry);
             entries++;
             compare("state after log entry " + entries, Hashes.of(state, entries), entry.hashes());
+            compare(
+                    "state after log entry " + entries + ", applied as a whole",
+                    Hashes.of(applyAsAWhole(before, entry), entries),
+                    entry.hashes());
         }
         RegistryState read = SnapshotCodec.read(recorded.snapshot().newInput()).state();
         compare("state in the recorded snapshot", Hashes.of(read, entries), Hashes.of(state, entries));
     }
 
     private void apply(Entry entry) throws IOException, MalformedEntryException {
-        RegistryState before = state;
         List<Command> batch = EntryCodec.decode(
                 RecordedLog.CLUSTER_ID, RecordedLog.GROUP_ID, entry.encoded().asReadOnlyByteBuffer());
         for (int i = 0; i < batch.size(); i++) {
@@ -67,21 +71,18 @@ final class LogReplay {
                         entry.steps().get(i));
             }
         }
-        compareWithNodes(before, entry);
     }
 
-    /** Also applies the entry as a whole, like the nodes do. */
-    private void compareWithNodes(RegistryState before, Entry entry) throws IOException, MalformedEntryException {
-        EntryOutcome outcomes = EntryOutcome.of(
-                before,
-                EntryCodec.locateCommands(
-                        RecordedLog.CLUSTER_ID,
-                        RecordedLog.GROUP_ID,
-                        entry.encoded().asReadOnlyByteBuffer()));
-        compare(
-                "state after the entry up to command " + commands + ", applied as a whole",
-                Hashes.of(outcomes.state(), commands),
-                Hashes.of(state, commands));
+    /** Applies the entry like the nodes do. */
+    private static RegistryState applyAsAWhole(RegistryState before, Entry entry)
+            throws IOException, MalformedEntryException {
+        return EntryOutcome.of(
+                        before,
+                        EntryCodec.locateCommands(
+                                RecordedLog.CLUSTER_ID,
+                                RecordedLog.GROUP_ID,
+                                entry.encoded().asReadOnlyByteBuffer()))
+                .state();
     }
 
     private void compare(String command, Outcome outcome, Step recorded) throws InvalidProtocolBufferException {

@@ -8,8 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -22,37 +25,42 @@ import org.junit.jupiter.api.TestFactory;
 final class RecordedLogTest {
     private static final Path RELEASES = Path.of("src", "test", "resources", "compatibility");
 
-    private interface Replay {
-        void run(String release, Path log) throws IOException, MalformedEntryException;
-    }
+    /** The random commands of all seeds but the first, and the logs of a full registry. */
+    private static final Predicate<String> COSTLY =
+            Pattern.compile("random-[1-9]|most-key-sets").asPredicate();
 
     @TestFactory
     Stream<DynamicTest> recordedLogGivesTheSameResultsEventsAndStates() throws IOException {
-        return tests(
-                RecordedLog.SUFFIX,
-                (release, log) -> new LogReplay(release, log.toString()).run(RecordedLog.read(RELEASES.resolve(log))));
+        return tests(COSTLY.negate());
     }
 
+    @Tag("long")
     @TestFactory
-    Stream<DynamicTest> recordedRandomCommandsGiveTheSameOutcomes() throws IOException {
-        return tests(
-                RecordedOutcomes.SUFFIX,
-                (release, log) ->
-                        new OutcomeReplay(release, log.toString()).run(RecordedOutcomes.read(RELEASES.resolve(log))));
+    Stream<DynamicTest> costlyLogGivesTheSameResultsEventsAndStates() throws IOException {
+        return tests(COSTLY);
     }
 
-    /** Creates a test for each recorded file with the suffix. */
-    private static Stream<DynamicTest> tests(String suffix, Replay replay) throws IOException {
+    /** Creates a test for each recorded file whose path is selected. */
+    private static Stream<DynamicTest> tests(Predicate<String> selected) throws IOException {
         List<Path> logs;
         try (Stream<Path> files = Files.walk(RELEASES)) {
-            logs = files.filter(file -> file.toString().endsWith(suffix))
-                    .map(RELEASES::relativize)
+            logs = files.map(file -> RELEASES.relativize(file).toString())
+                    .filter(log -> log.endsWith(RecordedLog.SUFFIX) || log.endsWith(RecordedOutcomes.SUFFIX))
+                    .filter(selected)
                     .sorted()
+                    .map(Path::of)
                     .toList();
         }
         assertThat(logs).isNotEmpty();
-        return logs.stream()
-                .map(log -> DynamicTest.dynamicTest(
-                        log.toString(), () -> replay.run(log.getName(0).toString(), log)));
+        return logs.stream().map(log -> DynamicTest.dynamicTest(log.toString(), () -> replay(log)));
+    }
+
+    private static void replay(Path log) throws IOException, MalformedEntryException {
+        String release = log.getName(0).toString();
+        if (log.toString().endsWith(RecordedLog.SUFFIX)) {
+            new LogReplay(release, log.toString()).run(RecordedLog.read(RELEASES.resolve(log)));
+        } else {
+            new OutcomeReplay(release, log.toString()).run(RecordedOutcomes.read(RELEASES.resolve(log)));
+        }
     }
 }
