@@ -8,7 +8,6 @@ import dev.muster.server.rpc.TestNode;
 import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.v1.GrantLeaseRequest;
 import dev.muster.v1.LeasesGrpc;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +26,7 @@ final class BridgesTest {
             LocalCaller caller = new LocalCaller("127.0.0.1", "", null, null);
             for (int i = 0; i < 2; i++) {
                 assertThat(node.server.localCalls().unary(LeasesGrpc.getGrantMethod(), write, caller))
-                        .succeedsWithin(Duration.ofSeconds(10));
+                        .succeedsWithin(Hang.LIMIT);
             }
             await().until(() -> changes.get() >= 2);
         }

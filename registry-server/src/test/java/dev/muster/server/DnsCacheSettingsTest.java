@@ -10,10 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 final class DnsCacheSettingsTest {
+    /** Less than the 30 s for which a JVM caches an address by default. */
     private static final long TIMEOUT_SECONDS = 20;
 
     @TempDir

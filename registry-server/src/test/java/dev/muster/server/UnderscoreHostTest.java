@@ -14,10 +14,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose host name has an underscore, as Docker Compose makes them. */
+@Tag("long")
 final class UnderscoreHostTest {
     private static final String HOST = "app_muster_1";
     private static final int HTTP_OFFSET = 2;

@@ -3,6 +3,7 @@ package dev.muster.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.Hang;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.storage.Identity;
 import dev.muster.v1.StatusResponse;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(Hang.SECONDS)
 @Tag("long")
 final class MajorityCheckTest {
     private static final Identity SELF =

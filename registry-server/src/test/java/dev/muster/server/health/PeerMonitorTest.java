@@ -109,14 +109,11 @@ final class PeerMonitorTest {
 
     @Test
     void logThatDoesNotAdvanceIsReportedAndSoIsItsEnd() {
-        await("the stalled log of n2 is reported")
-                .pollInSameThread()
-                .atMost(Duration.ofSeconds(20))
-                .until(() -> {
-                    write(leader);
-                    monitor.run();
-                    return reports.stream().anyMatch(report -> report.startsWith("LOG_STALLED: "));
-                });
+        await("the stalled log of n2 is reported").pollInSameThread().until(() -> {
+            write(leader);
+            monitor.run();
+            return reports.stream().anyMatch(report -> report.startsWith("LOG_STALLED: "));
+        });
         assertThat(reports.get(reports.size() - 1))
                 .startsWith("LOG_STALLED: the log of node n2 has not advanced for 5 s: it has applied log entry 1 of ");
         assertThat(monitor.warnings()).hasSize(1);
@@ -129,14 +126,10 @@ final class PeerMonitorTest {
     }
 
     private void awaitReport(String beginning) {
-        await(beginning)
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(20))
-                .atMost(Duration.ofSeconds(20))
-                .until(() -> {
-                    monitor.run();
-                    return reports.stream().anyMatch(report -> report.startsWith(beginning));
-                });
+        await(beginning).pollInSameThread().pollInterval(Duration.ofMillis(20)).until(() -> {
+            monitor.run();
+            return reports.stream().anyMatch(report -> report.startsWith(beginning));
+        });
     }
 
     private static void write(Replica replica) {

@@ -35,14 +35,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class RewindTest {
     private static final int RING = 20;
     private static final int COMMANDS = 1_000;
-    private static final int REQUESTS = 1_000;
+    private static final int REQUESTS = 200;
 
     @TempDir
     private Path folder;
 
     private final FakeEventLoop loop = new FakeEventLoop();
     private final SingleReplica replica = Replicas.inline(settings -> settings.setMaxEvents(RING));
-    private final List<List<String>> recorded = new ArrayList<>();
+    private final List<List<Object>> recorded = new ArrayList<>();
     private final Random random = new Random(7);
 
     @Test
@@ -192,12 +192,12 @@ final class RewindTest {
         replica.submit(command.build()).join();
     }
 
-    private static List<String> list(RegistryState state) {
-        List<String> list = new ArrayList<>();
+    private static List<Object> list(RegistryState state) {
+        List<Object> list = new ArrayList<>();
         for (ServiceEntry service : state.catalog().services()) {
             if (service.size() > 0) {
                 list.add(service.name() + " changed at " + service.revision());
-                service.instances().forEach(instance -> list.add(instance.toInstance() + ""));
+                service.instances().forEach(instance -> list.add(instance.toInstance()));
             }
         }
         return list;

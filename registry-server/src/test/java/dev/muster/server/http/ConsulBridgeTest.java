@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import dev.muster.server.Hang;
 import dev.muster.server.rpc.TestNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -90,11 +91,11 @@ final class ConsulBridgeTest {
                         .firstValue("x-consul-index")
                         .orElseThrow());
         port.register("web/w2", "");
-        assertThat(services.get(10, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+        assertThat(services.get(Hang.SECONDS, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
         assertThat(isWaiting(next)).isTrue();
 
         port.status("DELETE", "/v1/services/orders/o1", "");
-        HttpResponse<String> changed = next.get(10, TimeUnit.SECONDS);
+        HttpResponse<String> changed = next.get(Hang.SECONDS, TimeUnit.SECONDS);
         assertThat(changed.body()).doesNotContain("\"o1\"");
         assertThat(changed.headers().firstValue("x-consul-index")).get().isNotEqualTo(index);
     }

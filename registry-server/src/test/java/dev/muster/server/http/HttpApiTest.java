@@ -8,6 +8,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.muster.server.Hang;
 import dev.muster.server.metrics.MetricsPage.Page;
 import dev.muster.server.metrics.Probes;
 import dev.muster.server.replica.CatchUp;
@@ -28,7 +29,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -190,7 +190,7 @@ final class HttpApiTest {
         send("PUT", "/v1/services/other/a", ENDPOINT + "}");
         assertThat(changed).isNotDone();
         send("PUT", "/v1/services/polled/a", ENDPOINT + "}");
-        assertThat(object(changed.get(10, TimeUnit.SECONDS)).getAsJsonArray("instances"))
+        assertThat(object(changed.get(Hang.SECONDS, TimeUnit.SECONDS)).getAsJsonArray("instances"))
                 .hasSize(1);
         await().until(() -> watches() == 0);
         assertThat(object(send("GET", poll, "")).getAsJsonArray("instances")).hasSize(1);
@@ -351,7 +351,7 @@ final class HttpApiTest {
     @Test
     void aClientThatStillSendsReceivesTheRefusal() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
-            socket.setSoTimeout((int) Duration.ofSeconds(10).toMillis());
+            socket.setSoTimeout(Hang.MILLIS);
             byte[] body = new byte[6 * 1024 * 1024];
             socket.getOutputStream()
                     .write(("POST /v1/batch HTTP/1.1\r\nHost: 10.0.0.1\r\nContent-Length: " + body.length + "\r\n\r\n")
@@ -427,7 +427,7 @@ final class HttpApiTest {
                                 .header("Accept-Encoding", accepted)
                                 .build(),
                         BodyHandlers.ofByteArray())
-                .orTimeout(10, TimeUnit.SECONDS)
+                .orTimeout(Hang.SECONDS, TimeUnit.SECONDS)
                 .join();
         assertThat(response.headers().firstValue("content-encoding").orElse("")).isEqualTo(encoding);
         InputStream body = new ByteArrayInputStream(response.body());
@@ -579,7 +579,7 @@ final class HttpApiTest {
 
     private static HttpResponse<String> send(HttpRequest request) {
         return CLIENT.sendAsync(request, BodyHandlers.ofString())
-                .orTimeout(10, TimeUnit.SECONDS)
+                .orTimeout(Hang.SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 
@@ -591,7 +591,7 @@ final class HttpApiTest {
     /** Sends a request as it is, and returns the start of the response. */
     private static String raw(String request, String... headers) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
-            socket.setSoTimeout((int) Duration.ofSeconds(10).toMillis());
+            socket.setSoTimeout(Hang.MILLIS);
             String text = request + " HTTP/1.1\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
             socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
             byte[] start = new byte[1_024];
@@ -633,7 +633,7 @@ final class HttpApiTest {
         }
 
         private String take() throws InterruptedException {
-            String line = lines.poll(10, TimeUnit.SECONDS);
+            String line = lines.poll(Hang.SECONDS, TimeUnit.SECONDS);
             assertThat(line).isNotNull();
             return line;
         }

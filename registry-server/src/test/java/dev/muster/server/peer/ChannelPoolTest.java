@@ -3,6 +3,7 @@ package dev.muster.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.Hang;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -12,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(10)
+@Timeout(Hang.SECONDS)
 final class ChannelPoolTest {
     /**
      * gRPC runs what has gathered for a channel on the thread that tells it something, also what hears of the end of other
@@ -24,17 +25,17 @@ final class ChannelPoolTest {
         ChannelPool pool = new ChannelPool(() -> channel);
         ChannelPool.Lease place = pool.take();
         CompletableFuture<Void> connecting = CompletableFuture.runAsync(pool::resetBackoff);
-        channel.told.get(5, TimeUnit.SECONDS);
+        channel.told.get(Hang.SECONDS, TimeUnit.SECONDS);
 
         CompletableFuture.runAsync(() -> {
                     place.close();
                     pool.take().close();
                 })
-                .get(5, TimeUnit.SECONDS);
+                .get(Hang.SECONDS, TimeUnit.SECONDS);
 
         assertThat(connecting).isNotDone();
         channel.goesOn.complete(null);
-        connecting.get(5, TimeUnit.SECONDS);
+        connecting.get(Hang.SECONDS, TimeUnit.SECONDS);
     }
 
     /** Does not come back before it may go on. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.core.RegistryState;
+import dev.muster.server.Hang;
 import dev.muster.server.raft.preflight.VoteRecord;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaListener;
@@ -108,7 +109,7 @@ final class DamagedFolderTest {
             }
         });
         write(leader, 0, WRITES / 2);
-        group.replica(follower).takeSnapshot().get(10, TimeUnit.SECONDS);
+        group.replica(follower).takeSnapshot().get(Hang.SECONDS, TimeUnit.SECONDS);
         write(leader, WRITES / 2, WRITES);
         last = group.replica(follower).state();
         group.close();
@@ -122,11 +123,11 @@ final class DamagedFolderTest {
         for (int i = from; i < to; i++) {
             group.replica(leader)
                     .submit(RaftGroupFixture.register("crowd", "i" + i))
-                    .get(10, TimeUnit.SECONDS);
+                    .get(Hang.SECONDS, TimeUnit.SECONDS);
         }
         group.replica(follower)
                 .awaitRevision(group.replica(leader).state().revision())
-                .get(10, TimeUnit.SECONDS);
+                .get(Hang.SECONDS, TimeUnit.SECONDS);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.internal.v1.Genesis;
+import dev.muster.server.Hang;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaListeners;
 import java.io.IOException;
@@ -48,9 +49,9 @@ final class GroupAdminTest {
         });
         assertThat(threads.take()).isSameAs(Thread.currentThread());
         next().completeExceptionally(new IllegalStateException("it does not answer"));
-        assertThat(threads.poll(10, TimeUnit.SECONDS)).isNotNull().isNotSameAs(Thread.currentThread());
+        assertThat(threads.poll(Hang.SECONDS, TimeUnit.SECONDS)).isNotNull().isNotSameAs(Thread.currentThread());
         next().complete(null);
-        done.get(10, TimeUnit.SECONDS);
+        done.get(Hang.SECONDS, TimeUnit.SECONDS);
         assertThat(threads).isEmpty();
     }
 
@@ -60,7 +61,7 @@ final class GroupAdminTest {
         for (int i = 0; i < PEERS.size(); i++) {
             next().completeExceptionally(new IllegalStateException("failure " + i));
         }
-        assertThatThrownBy(() -> done.get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> done.get(Hang.SECONDS, TimeUnit.SECONDS))
                 .hasMessageContaining("no other node could take over")
                 .hasMessageContaining("failure 2");
     }
@@ -105,7 +106,7 @@ final class GroupAdminTest {
         CompletableFuture<RaftClientReply> lock = new CompletableFuture<>();
         CompletableFuture<Void> taken = new CompletableFuture<>();
         admin(Map.of("transferLeadershipAsync", arguments -> {
-                    lock.get(5, TimeUnit.SECONDS);
+                    lock.get(Hang.SECONDS, TimeUnit.SECONDS);
                     taken.complete(null);
                     Object reply = lock;
                     return reply;
@@ -118,7 +119,7 @@ final class GroupAdminTest {
                 .setGroupId(GROUP)
                 .setSuccess()
                 .build());
-        taken.get(5, TimeUnit.SECONDS);
+        taken.get(Hang.SECONDS, TimeUnit.SECONDS);
     }
 
     /** Compares the log of n1 with the log of n2. */
@@ -180,7 +181,7 @@ final class GroupAdminTest {
     }
 
     private CompletableFuture<Void> next() throws InterruptedException {
-        CompletableFuture<Void> next = attempts.poll(10, TimeUnit.SECONDS);
+        CompletableFuture<Void> next = attempts.poll(Hang.SECONDS, TimeUnit.SECONDS);
         assertThat(next).isNotNull();
         return next;
     }

@@ -4,6 +4,7 @@ package dev.muster.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.server.Hang;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Peer;
@@ -14,6 +15,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -21,12 +23,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(Hang.SECONDS)
 final class LeaderLivenessProbeTest {
     private static final Leadership LEADERSHIP = new Leadership(false, 3, "n2", "127.0.0.1:3");
 
     private final List<Leadership> elections = new CopyOnWriteArrayList<>();
     private final Map<String, Integer> logComparisons = new ConcurrentHashMap<>();
+    /** Completes on the thread of the probe, before it waits for the others. */
+    private final CompletableFuture<Void> comparingLogs = new CompletableFuture<>();
+
     private boolean hasBacklog;
     private ServerSocket leader;
     private LeaderLivenessProbe probe;
@@ -63,16 +68,17 @@ final class LeaderLivenessProbeTest {
     void aPortThatWasNeverReachedProvesNothing() throws IOException {
         leader.close();
         follow("n1");
-        await().during(Duration.ofMillis(700)).atMost(Duration.ofSeconds(2)).until(elections::isEmpty);
+        await().during(Duration.ofMillis(700)).until(elections::isEmpty);
     }
 
     @Test
     void theSecondOneLetsTheFirstOneGoAhead() throws IOException {
+        CompletableFuture<Void> firstOneLeads =
+                comparingLogs.thenRun(() -> probe.onLeadership(new Leadership(false, 4, "n1", "127.0.0.1:1")));
         follow("n3");
         killLeader(leader.accept());
-        probe.onLeadership(new Leadership(false, 4, "n1", "127.0.0.1:1"));
+        assertThat(firstOneLeads).succeedsWithin(Hang.LIMIT);
         await().during(Duration.ofMillis(2 * LeaderLivenessProbe.ELECTION_DELAY_MILLIS))
-                .atMost(Duration.ofSeconds(2))
                 .until(elections::isEmpty);
     }
 
@@ -128,7 +134,10 @@ final class LeaderLivenessProbeTest {
                 PeerSecurity.PLAINTEXT,
                 () -> members,
                 () -> hasBacklog,
-                peer -> logComparisons.getOrDefault(peer.node(), 0),
+                peer -> {
+                    comparingLogs.complete(null);
+                    return logComparisons.getOrDefault(peer.node(), 0);
+                },
                 elections::add);
         return probe;
     }

@@ -21,8 +21,7 @@ final class LiveTimeoutsTest {
     void ratisFollowsTimeoutsThatChange(@TempDir Path folder) throws IOException {
         ElectionTimeouts timeouts = new ElectionTimeouts(Duration.ofMillis(300), Duration.ofMillis(600), () -> nanos);
         try (RaftGroupFixture group = new RaftGroupFixture(folder, 1, RaftGroupFixture.options())) {
-            group.awaitLeader();
-            RaftServer.Division division = group.replica(0).division();
+            RaftServer.Division division = group.replica(group.awaitLeader()).division();
 
             LiveTimeouts.install(division, timeouts);
             assertThat(division.properties().minRpcTimeoutMs()).isEqualTo(300);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.server.Hang;
 import dev.muster.server.raft.transport.Frame;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.raft.transport.PeerServer;
@@ -12,7 +13,6 @@ import dev.muster.server.replica.Peer;
 import dev.muster.v1.Result;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests with a real leader, a real follower and a simulated follower. */
-@Timeout(60)
+@Timeout(Hang.SECONDS)
 final class PeerAppenderTest {
     @TempDir
     Path root;
@@ -43,11 +43,12 @@ final class PeerAppenderTest {
     void followerThatHasTheSnapshotAlreadyGetsTheEntriesBehindIt() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options(1_000_000, 0))) {
             RaftReplica leader = group.replica(group.awaitLeader());
-            Peer stopped = stopFollower(group);
+            Peer stopped = disconnectFollower(group);
             for (int round = 0; round < 20; round++) {
                 writeMany(leader, 200);
             }
-            long snapshot = leader.takeSnapshot().get(20, TimeUnit.SECONDS).index();
+            long snapshot =
+                    leader.takeSnapshot().get(Hang.SECONDS, TimeUnit.SECONDS).index();
             try (SimulatedFollower simulated = new SimulatedFollower(stopped)) {
                 simulated.next = 1;
                 write(leader, "behind the snapshot");
@@ -61,9 +62,9 @@ final class PeerAppenderTest {
     @Tag("long")
     @Test
     void entriesThatWereLostInASilenceAreSentAnewWhenItEnds() throws Exception {
-        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
+        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.shortTimeouts())) {
             RaftReplica leader = group.replica(group.awaitLeader());
-            Peer stopped = stopFollower(group);
+            Peer stopped = disconnectFollower(group);
             try (SimulatedFollower simulated = new SimulatedFollower(stopped)) {
                 write(leader, "before");
                 await().until(() -> !simulated.firstIndexes.isEmpty());
@@ -83,11 +84,10 @@ final class PeerAppenderTest {
      */
     @Test
     void leaderVotesForItsSuccessorWhileAFollowerOwesItAReply() throws Exception {
-        RaftOptions patient = RaftGroupFixture.options(Duration.ofSeconds(3), Duration.ofSeconds(4));
-        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, patient)) {
+        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
             int first = group.awaitLeader();
             RaftReplica leader = group.replica(first);
-            Peer stopped = stopFollower(group);
+            Peer stopped = disconnectFollower(group);
             try (SimulatedFollower simulated = new SimulatedFollower(stopped)) {
                 write(leader, "before");
                 await().until(() -> !simulated.firstIndexes.isEmpty());
@@ -96,7 +96,7 @@ final class PeerAppenderTest {
                 await().until(() -> simulated.ignoredEntries.get() > 0);
                 long term = leader.leadership().term();
                 RaftReplica other = group.replica((first + 2) % 3);
-                leader.transferLeadership(other.node()).get(20, TimeUnit.SECONDS);
+                leader.transferLeadership(other.node()).get(Hang.SECONDS, TimeUnit.SECONDS);
                 await().until(() -> other.leadership().leads());
                 assertThat(other.leadership().term()).isEqualTo(term + 1);
             }
@@ -109,7 +109,7 @@ final class PeerAppenderTest {
     void newEntriesDoNotHastenTheNextTryAtAFollowerThatTakesNone() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
             RaftReplica leader = group.replica(group.awaitLeader());
-            Peer stopped = stopFollower(group);
+            Peer stopped = disconnectFollower(group);
             long start = System.nanoTime();
             try (SimulatedFollower simulated = new SimulatedFollower(stopped)) {
                 simulated.refuses = true;
@@ -129,7 +129,7 @@ final class PeerAppenderTest {
     void followerThatHasCommittedWhatItIsSentAgainCanLead() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
             RaftReplica leader = group.replica(group.awaitLeader());
-            Peer stopped = stopFollower(group);
+            Peer stopped = disconnectFollower(group);
             try (SimulatedFollower simulated = new SimulatedFollower(stopped)) {
                 simulated.hasCommitted = true;
                 write(leader, "committed");
@@ -144,30 +144,28 @@ final class PeerAppenderTest {
     @Tag("long")
     @Test
     void newcomerThatFallsSilentIsGivenUpThoughWritesGoOn() throws Exception {
-        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
+        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.shortTimeouts())) {
             RaftReplica leader = group.replica(group.awaitLeader());
-            Peer stopped = stopFollower(group);
+            Peer stopped = disconnectFollower(group);
             Peer joining = new Peer(stopped.node(), "00000000000000cc", stopped.raftAddress(), stopped.clientAddress());
             CompletableFuture<Void> joined = RaftGroupFixture.replaceMember(leader, joining);
             assertThatThrownBy(RaftGroupFixture.replaceMember(leader, joining)::join)
                     .hasMessageContaining("the members could not be changed");
-            await("the membership change is given up")
-                    .atMost(Duration.ofSeconds(30))
-                    .until(() -> {
-                        write(leader, "meanwhile");
-                        return joined.isCompletedExceptionally();
-                    });
+            await("the membership change is given up").until(() -> {
+                write(leader, "meanwhile");
+                return joined.isCompletedExceptionally();
+            });
         }
     }
 
-    /** Stops one follower and returns its peer. */
-    private static Peer stopFollower(RaftGroupFixture group) throws Exception {
+    /** Disconnects one follower and returns its peer. */
+    private static Peer disconnectFollower(RaftGroupFixture group) throws Exception {
         int leader = group.leader();
         int follower = (leader + 1) % 3;
         long revision = write(group.replica(leader), "all have this");
-        group.replica(follower).awaitRevision(revision).get(20, TimeUnit.SECONDS);
+        group.replica(follower).awaitRevision(revision).get(Hang.SECONDS, TimeUnit.SECONDS);
         String node = group.replica(follower).node();
-        group.stop(follower);
+        group.disconnect(follower);
         return group.replica(leader).members().stream()
                 .filter(peer -> peer.node().equals(node))
                 .findFirst()
@@ -180,13 +178,13 @@ final class PeerAppenderTest {
                 .mapToObj(i -> leader.submit(RaftGroupFixture.register("orders", "many" + i)))
                 .toList();
         for (CompletableFuture<Result> write : writes) {
-            write.get(20, TimeUnit.SECONDS);
+            write.get(Hang.SECONDS, TimeUnit.SECONDS);
         }
     }
 
     private static long write(RaftReplica leader, String id) throws Exception {
         Result result = leader.submit(RaftGroupFixture.register("orders", id.replace(' ', '-')))
-                .get(20, TimeUnit.SECONDS);
+                .get(Hang.SECONDS, TimeUnit.SECONDS);
         return result.getRegister().getHeader().getRevision();
     }
 

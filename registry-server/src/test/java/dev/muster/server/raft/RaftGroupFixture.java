@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.core.Limits;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
+import dev.muster.server.Hang;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.replica.Peer;
@@ -17,6 +20,10 @@ import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
 import dev.muster.v1.RegisterRequest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -25,12 +32,21 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Replicas in this process with the real Ratis, real disks and real sockets. */
@@ -42,6 +58,7 @@ final class RaftGroupFixture implements AutoCloseable {
     final List<Peer> founders = new ArrayList<>();
     private final List<DataFolder> folders = new ArrayList<>();
     private final List<@Nullable RaftReplica> replicas = new ArrayList<>();
+    private final List<CompletableFuture<Void>> stops = new ArrayList<>();
     final List<String> fatals = new CopyOnWriteArrayList<>();
 
     RaftGroupFixture(Path root, int nodes, RaftOptions options) throws IOException {
@@ -55,14 +72,21 @@ final class RaftGroupFixture implements AutoCloseable {
         for (int i = 0; i < nodes; i++) {
             replicas.add(startReplica(folders.get(i), founders.get(i), founders));
         }
+        startElection();
     }
 
+    /** With election timeouts that a busy machine does not exceed. */
     static RaftOptions options() {
         return options(20_000, 64 << 20);
     }
 
     static RaftOptions options(long snapshotEntries, long keepBytes) {
-        return options(Duration.ofMillis(300), Duration.ofMillis(600), snapshotEntries, keepBytes);
+        return options(Duration.ofSeconds(3), Duration.ofSeconds(4), snapshotEntries, keepBytes);
+    }
+
+    /** For tests that wait for the end of an election timeout. */
+    static RaftOptions shortTimeouts() {
+        return options(Duration.ofMillis(1000), Duration.ofMillis(1200));
     }
 
     static RaftOptions options(Duration electionTimeoutMin, Duration electionTimeoutMax) {
@@ -135,9 +159,30 @@ final class RaftGroupFixture implements AutoCloseable {
         return replica;
     }
 
+    /** Lets the replica with the longest log stand for election, so that no test waits for an election timeout. */
+    private void startElection() throws IOException {
+        RaftServer.Division candidate = replicas.stream()
+                .map(replica -> requireNonNull(replica).division())
+                .max(Comparator.comparing(RaftGroupFixture::lastEntry))
+                .orElseThrow();
+        candidate
+                .getRaftServer()
+                .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                        .setServerRequest(RaftRpcRequestProto.newBuilder()
+                                .setRequestorId(candidate.getId().toByteString())
+                                .setReplyId(candidate.getId().toByteString())
+                                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                        candidate.getGroup().getGroupId())))
+                        .setLeaderLastEntry(lastEntry(candidate).toProto())
+                        .build());
+    }
+
+    private static TermIndex lastEntry(RaftServer.Division division) {
+        return requireNonNullElse(division.getRaftLog().getLastEntryTermIndex(), TermIndex.valueOf(0, 0));
+    }
+
     int awaitLeader() {
-        await().atMost(Duration.ofSeconds(20)).until(() -> leader() >= 0);
-        return leader();
+        return await("a leader").until(this::leader, position -> position >= 0);
     }
 
     int leader() {
@@ -150,11 +195,46 @@ final class RaftGroupFixture implements AutoCloseable {
         return -1;
     }
 
+    /** Stops a follower, and returns as soon as its port is closed. Ratis needs up to a second more to close its log. */
+    void disconnect(int position) throws IOException {
+        RaftServerRpc port = replica(position).division().getRaftServer().getServerRpc();
+        InetSocketAddress address = port.getInetSocketAddress();
+        port.close();
+        beginStop(position);
+        await("the port is free").until(() -> isFree(address));
+    }
+
     void stop(int position) {
-        replica(position).close();
-        await("Ratis has released its folder").until(() -> isFree(folders.get(position)));
-        folders.get(position).close();
+        beginStop(position);
+        awaitStops();
+    }
+
+    private void beginStop(int position) {
+        RaftReplica replica = replica(position);
+        DataFolder folder = folders.get(position);
         replicas.set(position, null);
+        stops.add(CompletableFuture.runAsync(
+                () -> {
+                    replica.close();
+                    await("Ratis has released its folder").until(() -> isFree(folder));
+                    folder.close();
+                },
+                task -> new Thread(task).start()));
+    }
+
+    private void awaitStops() {
+        stops.forEach(CompletableFuture::join);
+        stops.clear();
+    }
+
+    /** A closed socket keeps its port until the thread that waits for connections has noticed it. */
+    private static boolean isFree(InetSocketAddress address) throws IOException {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(address);
+            return true;
+        } catch (BindException inUse) {
+            return false;
+        }
     }
 
     /**
@@ -181,6 +261,12 @@ final class RaftGroupFixture implements AutoCloseable {
         replicas.set(position, startReplica(folder, founders.get(position), founders));
     }
 
+    /** Restarts all replicas after {@link #stopAll}. */
+    void restartAll() throws IOException {
+        IntStream.range(0, replicas.size()).forEach(this::restart);
+        startElection();
+    }
+
     /** Restarts all stopped replicas at other addresses, which only their configurations contain. */
     void restartElsewhere() throws IOException {
         List<Peer> moved = new ArrayList<>();
@@ -191,6 +277,7 @@ final class RaftGroupFixture implements AutoCloseable {
         for (int i = 0; i < founders.size(); i++) {
             replicas.set(i, startReplica(folders.get(i), moved.get(i), founders, moved));
         }
+        startElection();
     }
 
     /** Starts a node with the same name and address, but an empty disk. Returns the peer that has to be admitted. */
@@ -219,13 +306,33 @@ final class RaftGroupFixture implements AutoCloseable {
                 .build();
     }
 
+    /** Stops all replicas at the same time. The leader steps down first, so that it waits for no successor. */
+    void stopAll() {
+        int leader = leader();
+        if (leader >= 0) {
+            stepDown(replica(leader).division());
+        }
+        IntStream.range(0, replicas.size()).filter(i -> replicas.get(i) != null).forEach(this::beginStop);
+        awaitStops();
+    }
+
+    private static void stepDown(RaftServer.Division leader) {
+        try {
+            leader.getRaftServer()
+                    .transferLeadership(new TransferLeadershipRequest(
+                            ClientId.randomId(),
+                            leader.getId(),
+                            leader.getGroup().getGroupId(),
+                            0,
+                            null,
+                            Hang.MILLIS));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     @Override
     public void close() {
-        // Stops all replicas at the same time, so that no leader waits for a leadership transfer.
-        IntStream.range(0, replicas.size())
-                .filter(i -> replicas.get(i) != null)
-                .mapToObj(i -> CompletableFuture.runAsync(() -> stop(i)))
-                .toList()
-                .forEach(CompletableFuture::join);
+        stopAll();
     }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.CodedInputStream;
 import dev.muster.core.RegistryState;
+import dev.muster.server.Hang;
 import dev.muster.server.raft.preflight.StoragePreflight;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.ReplicaException;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(Hang.SECONDS)
 final class RecoveryTest {
     /** The disk of a stopped node. Each test that damages it works on a copy. */
     @TempDir
@@ -58,8 +59,8 @@ final class RecoveryTest {
     static void writeToOneDisk() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(written, 1, RaftGroupFixture.options())) {
             writeMany(group.replica(group.awaitLeader()), 0, 50);
-            group.stop(0);
-            group.restart(0);
+            group.stopAll();
+            group.restartAll();
             writeMany(group.replica(group.awaitLeader()), 50, 100);
             lastWritten = group.replica(0).progress().appliedIndex();
         }
@@ -71,10 +72,10 @@ final class RecoveryTest {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
             RaftReplica leader = group.replica(group.awaitLeader());
             writeMany(leader, 0, 50);
-            leader.takeSnapshot().get(20, TimeUnit.SECONDS);
+            leader.takeSnapshot().get(Hang.SECONDS, TimeUnit.SECONDS);
             long revision = writeMany(leader, 50, 100);
             for (int i = 0; i < 3; i++) {
-                group.replica(i).awaitRevision(revision).get(20, TimeUnit.SECONDS);
+                group.replica(i).awaitRevision(revision).get(Hang.SECONDS, TimeUnit.SECONDS);
             }
             state = leader.state();
         }
@@ -104,21 +105,20 @@ final class RecoveryTest {
     }
 
     /**
-     * Stops the followers while the leader receives writes, and returns the number of its disk. Ten acknowledged writes
+     * Disconnects the followers, sends writes to the leader, and returns the number of its disk. Ten acknowledged writes
      * precede those that are added to the list.
      */
     private int writeUntilTheLeaderWasAlone(List<CompletableFuture<Result>> writes) throws Exception {
-        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
+        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.shortTimeouts())) {
             int last = group.awaitLeader();
             RaftReplica isolated = group.replica(last);
             writeMany(isolated, 0, 10);
-            group.stop((last + 1) % 3);
-            CompletableFuture<Void> leaving = CompletableFuture.runAsync(() -> group.stop((last + 2) % 3));
+            group.disconnect((last + 1) % 3);
+            group.disconnect((last + 2) % 3);
             await().pollInterval(Duration.ofMillis(5)).until(() -> {
                 writes.add(isolated.submit(RaftGroupFixture.register("orders", "late" + writes.size())));
                 return !isolated.leadership().leads();
             });
-            leaving.join();
             await().until(() -> writes.stream().allMatch(CompletableFuture::isDone));
             return last + 1;
         }
@@ -271,7 +271,10 @@ final class RecoveryTest {
         }
         long revision = 0;
         for (CompletableFuture<Result> write : writes) {
-            revision = write.get(20, TimeUnit.SECONDS).getRegister().getHeader().getRevision();
+            revision = write.get(Hang.SECONDS, TimeUnit.SECONDS)
+                    .getRegister()
+                    .getHeader()
+                    .getRevision();
         }
         return revision;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.muster.core.access.RequestDefinitions;
+import dev.muster.server.Hang;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.rpc.access.Authenticator;
 import dev.muster.status.ErrorStatus;
@@ -117,7 +118,10 @@ final class AccessMatrixTest {
         var channel = ClientInterceptors.intercept(node.channel, MetadataUtils.newAttachHeadersInterceptor(headers));
         try {
             var responses = ClientCalls.blockingServerStreamingCall(
-                    channel, method, CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS), request(method));
+                    channel,
+                    method,
+                    CallOptions.DEFAULT.withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS),
+                    request(method));
             var unused = responses.hasNext();
             return false;
         } catch (StatusRuntimeException failure) {

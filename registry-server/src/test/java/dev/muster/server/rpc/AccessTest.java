@@ -3,6 +3,7 @@ package dev.muster.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.Hang;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.rpc.access.Authenticator;
 import dev.muster.v1.AccessGrpc;
@@ -206,7 +207,7 @@ final class AccessTest {
     }
 
     private static Throwable failure(CompletableFuture<Void> ended) {
-        return ended.orTimeout(10, TimeUnit.SECONDS)
+        return ended.orTimeout(Hang.SECONDS, TimeUnit.SECONDS)
                 .handle((nothing, failure) -> failure)
                 .join();
     }
@@ -256,7 +257,7 @@ final class AccessTest {
 
     private static void change(TestNode node, ChangeAccessRequest.Builder request) {
         AccessGrpc.newBlockingStub(node.channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS)
                 .change(request.build());
     }
 
@@ -264,6 +265,6 @@ final class AccessTest {
         Metadata headers = new Metadata();
         headers.put(Authenticator.AUTHORIZATION, "Bearer " + token);
         return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .withDeadlineAfter(10, TimeUnit.SECONDS);
+                .withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.core.Limits;
+import dev.muster.core.catalog.Registrations;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;
+import dev.muster.internal.v1.Command;
+import dev.muster.server.Hang;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.SingleReplica;
 import dev.muster.server.rpc.service.BackupsService;
@@ -15,6 +18,7 @@ import dev.muster.v1.BackupsGrpc;
 import dev.muster.v1.Consistency;
 import dev.muster.v1.ReadOptions;
 import dev.muster.v1.Reason;
+import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.SaveBackupRequest;
 import dev.muster.v1.SaveBackupResponse;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -46,7 +50,7 @@ final class BackupsServiceTest {
         }
 
         Iterator<SaveBackupResponse> chunks = BackupsGrpc.newBlockingStub(node.channel)
-                .withDeadlineAfter(20, TimeUnit.SECONDS)
+                .withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS)
                 .save(SaveBackupRequest.getDefaultInstance());
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         List<Long> revisions = new ArrayList<>();
@@ -79,8 +83,15 @@ final class BackupsServiceTest {
 
     @Test
     void moreBackupsThanANodeMakesAtOnceAreRefusedInWords() {
-        for (int i = 0; i < 20_000; i++) {
-            Replicas.registered(node.replica, "orders", "instance-" + i, 0);
+        // More than the buffers of a connection hold.
+        for (int i = 0; i < 2_000; i++) {
+            Replicas.done(
+                    node.replica,
+                    Command.newBuilder()
+                            .setRegister(Registrations.of(RegisterRequest.newBuilder()
+                                    .setInstance(Replicas.instance("orders", "i" + i).toBuilder()
+                                            .putMetadata("k", "v".repeat(4_000)))
+                                    .build())));
         }
         List<Stalled> stalled = new ArrayList<>();
         for (int i = 0; i < BackupsService.MAX_BACKUPS; i++) {
@@ -107,7 +118,7 @@ final class BackupsServiceTest {
 
     private Iterator<SaveBackupResponse> save(Consistency consistency) {
         return BackupsGrpc.newBlockingStub(node.channel)
-                .withDeadlineAfter(5, TimeUnit.SECONDS)
+                .withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS)
                 .save(SaveBackupRequest.newBuilder()
                         .setRead(ReadOptions.newBuilder().setConsistency(consistency))
                         .build());

@@ -4,6 +4,7 @@ package dev.muster.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.server.Hang;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.Consistency;
 import dev.muster.v1.Event;
@@ -75,7 +76,7 @@ final class EventsServiceTest {
         Replicas.registered(node.replica, "orders", "a", 0);
         Replicas.registered(node.replica, "payments", "b", 0);
         Iterator<TailEventsResponse> tail = EventsGrpc.newBlockingStub(node.channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS)
                 .tail(TailEventsRequest.newBuilder()
                         .setFromSequence(1)
                         .setFilter(EventFilter.newBuilder().setService("orders"))
@@ -128,6 +129,6 @@ final class EventsServiceTest {
     }
 
     private EventsGrpc.EventsBlockingStub events() {
-        return EventsGrpc.newBlockingStub(node.channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+        return EventsGrpc.newBlockingStub(node.channel).withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -3,6 +3,7 @@ package dev.muster.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.Hang;
 import dev.muster.server.peer.ChannelPool;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.Reason;
@@ -32,8 +33,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 final class ForwardedCallTest {
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
-
     private final Outside caller = new Outside();
 
     @Test
@@ -42,7 +41,7 @@ final class ForwardedCallTest {
         Server silent = silentServer(taken);
         try (Context.CancellableContext deadline = Context.current().withCancellation()) {
             Consumer<ForwardedCall<?, ?>> expire = call -> {
-                assertThat(taken).succeedsWithin(LONGEST_WAIT);
+                assertThat(taken).succeedsWithin(Hang.LIMIT);
                 // This is how gRPC ends a context at its deadline.
                 assertThat(deadline.cancel(new TimeoutException())).isTrue();
             };
@@ -90,7 +89,7 @@ final class ForwardedCallTest {
         Server silent = silentServer(taken);
         try {
             forward("127.0.0.1:" + silent.getPort(), call -> {}, call -> {
-                assertThat(taken).succeedsWithin(LONGEST_WAIT);
+                assertThat(taken).succeedsWithin(Hang.LIMIT);
                 call.onLeaderLost();
             });
 
@@ -125,7 +124,7 @@ final class ForwardedCallTest {
 
     private void forward(
             String address, Consumer<ForwardedCall<?, ?>> beforeStart, Consumer<ForwardedCall<?, ?>> afterRequest) {
-        forward(address, LONGEST_WAIT.multipliedBy(2), beforeStart, afterRequest);
+        forward(address, Hang.LIMIT.multipliedBy(2), beforeStart, afterRequest);
     }
 
     private void forward(
@@ -147,7 +146,7 @@ final class ForwardedCallTest {
             call.onMessage(Replicas.register("orders", "a", 0));
             call.onHalfClose();
             afterRequest.accept(forwarded);
-            assertThat(caller.closed).succeedsWithin(LONGEST_WAIT);
+            assertThat(caller.closed).succeedsWithin(Hang.LIMIT);
         } finally {
             channel.shutdownNow();
         }

@@ -15,7 +15,6 @@ import dev.muster.v1.Reason;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.RegistryGrpc;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -50,8 +49,7 @@ final class ForwardedWritesTest {
             writes.add(RegistryGrpc.newFutureStub(follower.channel).register(Replicas.register("orders", "i" + i, 0)));
             if (writes.size() % AT_ONCE == 0) {
                 disturb(writes.size() / AT_ONCE, held);
-                await().atMost(Duration.ofSeconds(30))
-                        .until(() -> writes.stream().allMatch(ListenableFuture::isDone));
+                await().until(() -> writes.stream().allMatch(ListenableFuture::isDone));
                 held = holdWrites();
             }
         }

@@ -4,6 +4,7 @@ package dev.muster.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.server.Hang;
 import dev.muster.server.peer.ChannelPool;
 import dev.muster.server.replica.FollowerReplica;
 import dev.muster.server.replica.Leadership;
@@ -30,9 +31,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -153,7 +154,7 @@ final class ForwardingTest {
 
         following.know(new Leadership(false, 2, "node-3", "127.0.0.1:1"));
 
-        await().atMost(Duration.ofSeconds(5)).until(stream.ended::isCompletedExceptionally);
+        await().until(stream.ended::isCompletedExceptionally);
     }
 
     @Test
@@ -164,7 +165,7 @@ final class ForwardingTest {
         following.know(Leadership.unknown(1));
 
         assertThat(stream.ended)
-                .failsWithin(Duration.ofSeconds(30))
+                .failsWithin(Hang.LIMIT)
                 .withThrowableThat()
                 .satisfies(failure -> assertThat(Refusals.error(failure.getCause()))
                         .returns(Reason.REASON_UNAVAILABLE, Error::getReason)
@@ -201,14 +202,14 @@ final class ForwardingTest {
         leader.registry().register(Replicas.register("orders", "b", 0));
 
         var pending = RegistryGrpc.newFutureStub(follower.channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS)
                 .lookup(read(Consistency.CONSISTENCY_LINEARIZABLE));
         LookupResponse local = follower.registry().lookup(read(Consistency.CONSISTENCY_LOCAL));
         assertThat(local.getInstancesCount()).isEqualTo(1);
         assertThat(pending).isNotDone();
         following.catchUp();
 
-        assertThat(pending).succeedsWithin(Duration.ofSeconds(5)).satisfies(found -> {
+        assertThat(pending).succeedsWithin(Hang.LIMIT).satisfies(found -> {
             assertThat(found.getInstancesCount()).isEqualTo(2);
             assertThat(found.getHeader().getAgeMillis()).isZero();
         });
@@ -264,7 +265,7 @@ final class ForwardingTest {
         following.know(new Leadership(false, 2, "node-3", "not an address"));
 
         assertThat(write)
-                .failsWithin(Duration.ofSeconds(5))
+                .failsWithin(Hang.LIMIT)
                 .withThrowableThat()
                 .satisfies(
                         failure -> assertThat(Refusals.error(failure.getCause()).getReason())
@@ -287,7 +288,7 @@ final class ForwardingTest {
         assertThat(write).isNotDone();
         leader.single().lead().join();
 
-        assertThat(write).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(write).succeedsWithin(Hang.LIMIT);
     }
 
     @Test
@@ -302,16 +303,28 @@ final class ForwardingTest {
 
     @Test
     void aWriteThatWasOnItsWayWhenTheLeaderWentHasAnUnknownFate() {
-        var pending = RegistryGrpc.newFutureStub(follower.channel).withDeadlineAfter(10, TimeUnit.SECONDS);
-        leader.single().loseLeadership("", "").join();
-        var write = pending.register(Replicas.register("orders", "a", 0));
-        await().pollDelay(Duration.ofMillis(300)).until(() -> true);
-        leader.server.close();
-
-        assertThat(write).failsWithin(Duration.ofSeconds(8)).withThrowableThat().satisfies(failure -> {
-            assertThat(Refusals.error(failure.getCause()).getReason())
-                    .isIn(Reason.REASON_UNKNOWN_OUTCOME, Reason.REASON_UNAVAILABLE, Reason.REASON_NOT_LEADER);
+        CompletableFuture<Void> slow = new CompletableFuture<>();
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
+        leader.applying.execute(() -> {
+            blocked.complete(null);
+            slow.join();
         });
+        try {
+            blocked.join();
+            var write = RegistryGrpc.newFutureStub(follower.channel).register(Replicas.register("orders", "a", 0));
+            await("the leader has the write")
+                    .until(() -> !leader.applying.getQueue().isEmpty());
+            leader.server.close();
+
+            assertThat(write)
+                    .failsWithin(Hang.LIMIT)
+                    .withThrowableThat()
+                    .satisfies(failure -> assertThat(
+                                    Refusals.error(failure.getCause()).getReason())
+                            .isEqualTo(Reason.REASON_UNKNOWN_OUTCOME));
+        } finally {
+            slow.complete(null);
+        }
     }
 
     private TestStream<ClientFrame, ServerFrame> session() {

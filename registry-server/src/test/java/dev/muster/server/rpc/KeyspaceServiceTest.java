@@ -3,6 +3,7 @@ package dev.muster.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.Hang;
 import dev.muster.server.replica.FollowerReplica;
 import dev.muster.v1.CreateKeyspaceRequest;
 import dev.muster.v1.KeyStatus;
@@ -157,7 +158,7 @@ final class KeyspaceServiceTest {
     }
 
     private static KeyspacesGrpc.KeyspacesBlockingStub keyspaces(TestNode at) {
-        return KeyspacesGrpc.newBlockingStub(at.channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+        return KeyspacesGrpc.newBlockingStub(at.channel).withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS);
     }
 
     private static NumberRange range(long first, long last) {

@@ -31,6 +31,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The metrics of a node, and the dashboard, rules and manual that use them. */
@@ -192,6 +193,7 @@ final class MetricsTest {
     }
 
     /** Runs the tests of the rules with their own tool. Skipped if it is not on the path. */
+    @Tag("long")
     @Test
     void rulesFireInTheDescribedCasesOnly() throws IOException, InterruptedException {
         String program = Arrays.stream(System.getenv("PATH").split(File.pathSeparator))

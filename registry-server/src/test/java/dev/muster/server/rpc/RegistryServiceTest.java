@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
+import dev.muster.server.Hang;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.rpc.service.EncodedMarshaller;
 import dev.muster.v1.BatchRequest;
@@ -40,7 +41,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -190,11 +190,11 @@ final class RegistryServiceTest {
     void writesWaitAWhileForALeader() {
         node.single().loseLeadership("", "").join();
         var pending = RegistryGrpc.newFutureStub(node.channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS)
                 .register(Replicas.register("orders", "a", 0));
         node.single().lead().join();
 
-        assertThat(pending).succeedsWithin(Duration.ofSeconds(5));
+        assertThat(pending).succeedsWithin(Hang.LIMIT);
     }
 
     @Test
@@ -325,7 +325,7 @@ final class RegistryServiceTest {
     void aReadWaitsForItsRevision() {
         long next = node.replica.state().revision() + 1;
         var pending = RegistryGrpc.newFutureStub(node.channel)
-                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS)
                 .lookup(LookupRequest.newBuilder()
                         .setService("orders")
                         .setRead(ReadOptions.newBuilder()
@@ -335,7 +335,7 @@ final class RegistryServiceTest {
         node.registry().register(Replicas.register("orders", "a", 0));
 
         assertThat(pending)
-                .succeedsWithin(Duration.ofSeconds(5))
+                .succeedsWithin(Hang.LIMIT)
                 .satisfies(found -> assertThat(found.getInstancesCount()).isEqualTo(1));
     }
 

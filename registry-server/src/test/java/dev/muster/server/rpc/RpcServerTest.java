@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.internal.v1.PeersGrpc;
+import dev.muster.server.Hang;
 import dev.muster.server.health.NodeHealth;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.replica.Replicas;
@@ -47,11 +48,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RpcServerTest {
+    private static final int MAX_CONNECTIONS = 30;
+
     private final TestNode node =
-            TestNode.leader(new RpcConfig(TestNode.config().address(), 300, 2, 50_000, NodeTls.OFF));
+            TestNode.leader(new RpcConfig(TestNode.config().address(), MAX_CONNECTIONS, 2, 50_000, NodeTls.OFF));
 
     @AfterEach
     void close() {
@@ -59,18 +63,23 @@ final class RpcServerTest {
         assertThat(node.failures).isEmpty();
     }
 
+    @Tag("long")
     @Test
     void idleSocketsNeitherBlockOthersNorStayForEver() throws IOException {
         List<Socket> idle = new ArrayList<>();
-        for (int i = 0; i < 200; i++) {
-            idle.add(new Socket(InetAddress.getLoopbackAddress(), node.server.port()));
-        }
+        try (TestNode roomy = TestNode.leader()) {
+            for (int i = 0; i < 200; i++) {
+                idle.add(new Socket(InetAddress.getLoopbackAddress(), roomy.server.port()));
+            }
 
-        assertThat(node.registry().register(Replicas.register("orders", "a", 0)).getIncarnation())
-                .isPositive();
-        Socket first = idle.get(0);
-        first.setSoTimeout(20_000);
-        assertThat(readToEnd(first.getInputStream())).isTrue();
+            assertThat(roomy.registry()
+                            .register(Replicas.register("orders", "a", 0))
+                            .getIncarnation())
+                    .isPositive();
+            Socket first = idle.get(0);
+            first.setSoTimeout(Hang.MILLIS);
+            assertThat(readToEnd(first.getInputStream())).isTrue();
+        }
         for (Socket socket : idle) {
             socket.close();
         }
@@ -80,20 +89,21 @@ final class RpcServerTest {
     void tooManyConnectionsAreClosedAtOnceAndOthersGoOn() throws IOException {
         assertThat(lookup()).isTrue();
         List<Socket> sockets = new ArrayList<>();
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < MAX_CONNECTIONS; i++) {
             sockets.add(new Socket(InetAddress.getLoopbackAddress(), node.server.port()));
         }
         Socket tooMany = sockets.get(sockets.size() - 1);
-        tooMany.setSoTimeout(2_000);
+        tooMany.setSoTimeout(Hang.MILLIS);
 
-        assertThat(readToEnd(tooMany.getInputStream())).isTrue();
+        assertThat(tooMany.getInputStream().read())
+                .as("the end, without a greeting")
+                .isEqualTo(-1);
         assertThat(lookup()).isTrue();
         for (Socket socket : sockets) {
             socket.close();
         }
         ManagedChannel later = node.connect();
-        await().atMost(Duration.ofSeconds(5))
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() -> !RegistryGrpc.newBlockingStub(later)
                         .lookup(LookupRequest.newBuilder().setService("orders").build())
                         .getKnown());
@@ -232,6 +242,7 @@ final class RpcServerTest {
         assertThat(refused.getStatus().getCode()).isEqualTo(io.grpc.Status.Code.UNIMPLEMENTED);
     }
 
+    @Tag("long")
     @Test
     void aLeaseEndsWithoutKeepAlivesAndLivesWithThem() {
         long silent = grant(3_000);
@@ -239,15 +250,11 @@ final class RpcServerTest {
         node.registry().register(Replicas.register("orders", "silent", silent));
         node.registry().register(Replicas.register("orders", "heard", heard));
 
-        await().atMost(Duration.ofSeconds(10))
-                .pollInterval(Duration.ofMillis(500))
-                .until(() -> {
-                    node.leases()
-                            .keepAlive(KeepAliveRequest.newBuilder()
-                                    .addLeases(heard)
-                                    .build());
-                    return node.replica.state().leases().get(silent) == null;
-                });
+        await().pollInterval(Duration.ofMillis(500)).until(() -> {
+            node.leases()
+                    .keepAlive(KeepAliveRequest.newBuilder().addLeases(heard).build());
+            return node.replica.state().leases().get(silent) == null;
+        });
 
         assertThat(node.replica.state().leases().get(heard)).isNotNull();
         assertThat(node.replica.state().catalog().instanceCount()).isEqualTo(1);
@@ -257,8 +264,8 @@ final class RpcServerTest {
     void aReplicaMayOutliveItsPort() {
         node.server.close();
 
-        assertThat(node.single().loseLeadership("node-2", "10.0.0.2:7440")).succeedsWithin(Duration.ofSeconds(5));
-        assertThat(node.single().lead()).succeedsWithin(Duration.ofSeconds(5));
+        assertThat(node.single().loseLeadership("node-2", "10.0.0.2:7440")).succeedsWithin(Hang.LIMIT);
+        assertThat(node.single().lead()).succeedsWithin(Hang.LIMIT);
     }
 
     private long grant(int ttlMillis) {

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.muster.core.Limits;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.server.Hang;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.rpc.service.EncodedMarshaller;
 import dev.muster.server.rpc.session.SessionHandler;
@@ -304,13 +305,10 @@ final class SessionServiceTest {
         heard.send(write(1, 1, Replicas.register("orders", "heard", 0)));
         heard.reply(1);
 
-        await().atMost(Duration.ofSeconds(10))
-                .pollInterval(Duration.ofMillis(200))
-                .until(() -> {
-                    heard.stream.send(
-                            ClientFrame.newBuilder().setKeepAlive(true).build());
-                    return node.replica.state().catalog().instanceCount() == 1;
-                });
+        await().pollInterval(Duration.ofMillis(200)).until(() -> {
+            heard.stream.send(ClientFrame.newBuilder().setKeepAlive(true).build());
+            return node.replica.state().catalog().instanceCount() == 1;
+        });
 
         assertThat(node.replica.state().sessions().get(heard.session)).isNotNull();
         assertThat(node.replica.state().sessions().get(silent.session)).isNull();
@@ -355,7 +353,7 @@ final class SessionServiceTest {
 
         assertThat(end.getReason()).isEqualTo(Reason.REASON_NOT_LEADER);
         assertThat(end.getLeader()).isEqualTo("10.0.0.2:7440");
-        assertThat(client.stream.ended).succeedsWithin(Duration.ofSeconds(5));
+        assertThat(client.stream.ended).succeedsWithin(Hang.LIMIT);
     }
 
     @Test
@@ -369,7 +367,7 @@ final class SessionServiceTest {
         for (int i = 1; i <= 100; i++) {
             assertThat(client.reply(i).hasRegister()).isTrue();
         }
-        assertThat(client.stream.ended).succeedsWithin(Duration.ofSeconds(5));
+        assertThat(client.stream.ended).succeedsWithin(Hang.LIMIT);
     }
 
     @Test
@@ -448,9 +446,8 @@ final class SessionServiceTest {
         var unused = node.cluster().status(StatusRequest.getDefaultInstance());
         slow.countDown();
 
-        await().atMost(Duration.ofSeconds(10))
-                .until(() -> node.replica.state().revision() > before
-                        && node.replica.state().sessions().size() == 0);
+        await().until(() -> node.replica.state().revision() > before
+                && node.replica.state().sessions().size() == 0);
     }
 
     private Client opened() {

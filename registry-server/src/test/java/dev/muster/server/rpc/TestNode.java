@@ -5,6 +5,7 @@ import dev.muster.internal.v1.FetchDigestsResponse;
 import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.internal.v1.IdentifyResponse;
 import dev.muster.internal.v1.ReportRequest;
+import dev.muster.server.Hang;
 import dev.muster.server.RegistryServices;
 import dev.muster.server.health.NodeHealth;
 import dev.muster.server.history.EventHistory;
@@ -103,15 +104,15 @@ public final class TestNode implements AutoCloseable {
     }
 
     RegistryGrpc.RegistryBlockingStub registry() {
-        return RegistryGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+        return RegistryGrpc.newBlockingStub(channel).withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS);
     }
 
     LeasesGrpc.LeasesBlockingStub leases() {
-        return LeasesGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+        return LeasesGrpc.newBlockingStub(channel).withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS);
     }
 
     ClusterGrpc.ClusterBlockingStub cluster() {
-        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS);
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
+import dev.muster.server.Hang;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +14,6 @@ import java.util.function.Predicate;
 
 /** Both ends of a stream as a test sees them: what was sent can be taken, the end can be awaited. */
 final class TestStream<S, R> implements StreamObserver<R> {
-    private static final long PATIENCE_SECONDS = 10;
-
     final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final BlockingQueue<R> received = new LinkedBlockingQueue<>();
     private final StreamObserver<S> out;
@@ -37,7 +36,7 @@ final class TestStream<S, R> implements StreamObserver<R> {
 
     R take() {
         try {
-            R next = received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            R next = received.poll(Hang.SECONDS, TimeUnit.SECONDS);
             if (next == null) {
                 throw new AssertionError("nothing came; the stream ended: " + ended);
             }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.internal.v1.Command;
+import dev.muster.server.Hang;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.LookupResponse;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class WatchServiceTest {
@@ -79,16 +81,20 @@ final class WatchServiceTest {
         assertThat(second.take().getDelta().getRemovedList()).containsExactly("a");
     }
 
+    @Tag("timed")
     @Test
     void progressComesWithinFiveSeconds() {
         TestStream<WatchRequest, WatchResponse> stream = greeted();
         stream.send(subscribe(1, ByteString.EMPTY));
 
+        long subscribed = System.nanoTime();
         WatchResponse progress = stream.take(WatchResponse::hasProgress);
 
+        assertThat(Duration.ofNanos(System.nanoTime() - subscribed)).isLessThan(Duration.ofSeconds(5));
         assertThat(progress.getProgress().getHeader().getAgeMillis()).isBetween(0L, 2_000L);
     }
 
+    @Tag("long")
     @Test
     void aReaderThatStopsReadingGetsFewerAndLargerDeltas() {
         CompletableFuture<ClientCallStreamObserver<WatchRequest>> started = new CompletableFuture<>();
@@ -145,7 +151,7 @@ final class WatchServiceTest {
 
         assertThat(stream.take().getDelta().getWatch()).isEqualTo(2);
         stream.finish();
-        assertThat(stream.ended).succeedsWithin(Duration.ofSeconds(5));
+        assertThat(stream.ended).succeedsWithin(Hang.LIMIT);
         await().until(() ->
                 node.cluster().status(StatusRequest.getDefaultInstance()).getWatches() == 0);
     }

@@ -4,6 +4,7 @@ package dev.muster.server.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.server.Hang;
 import dev.muster.server.storage.StorageException.Kind;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -86,7 +87,7 @@ final class DataFolderTest {
                         lock.toString())
                 .inheritIO()
                 .start();
-        assertThat(other.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(other.waitFor(Hang.SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(other.exitValue()).isIn(LockAttempt.FREE, LockAttempt.HELD);
         return other.exitValue() == LockAttempt.FREE;
     }

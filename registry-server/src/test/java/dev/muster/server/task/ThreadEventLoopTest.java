@@ -4,6 +4,7 @@ package dev.muster.server.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.server.Hang;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ final class ThreadEventLoopTest {
         }
         CompletableFuture<Void> done = CompletableFuture.runAsync(() -> {}, loop);
 
-        assertThat(done).succeedsWithin(Duration.ofSeconds(5));
+        assertThat(done).succeedsWithin(Hang.LIMIT);
         assertThat(order).isSorted().hasSize(1_000);
     }
 
@@ -46,7 +47,7 @@ final class ThreadEventLoopTest {
         });
         CompletableFuture<Void> next = CompletableFuture.runAsync(() -> {}, loop);
 
-        assertThat(next).succeedsWithin(Duration.ofSeconds(5));
+        assertThat(next).succeedsWithin(Hang.LIMIT);
         assertThat(failures).containsExactly("test: scripted", "test: scripted error");
     }
 

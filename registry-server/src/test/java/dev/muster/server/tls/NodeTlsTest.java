@@ -4,6 +4,7 @@ package dev.muster.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.server.Hang;
 import dev.muster.server.config.TlsMode;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Timeout(60)
+@Timeout(Hang.SECONDS)
 final class NodeTlsTest {
     private static final int TIMEOUT_MILLIS = 20_000;
 

@@ -3,6 +3,7 @@ package dev.muster.server.raft.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.Hang;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(Hang.SECONDS)
 final class MembersCopyTest {
     private static final int COPIES = 200;
 

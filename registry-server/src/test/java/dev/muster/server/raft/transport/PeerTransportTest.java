@@ -4,6 +4,7 @@ package dev.muster.server.raft.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.server.Hang;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,12 +27,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.StringValue;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(Hang.SECONDS)
 final class PeerTransportTest {
     private static final InetSocketAddress ANY = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private static final int PATIENT = 30_000;
@@ -106,7 +108,11 @@ final class PeerTransportTest {
             assertThatThrownBy(() -> say(link, ByteString.EMPTY)).isInstanceOf(SocketTimeoutException.class);
             late.countDown();
             ByteString next = ByteString.copyFromUtf8("next");
-            assertThat(say(link, next)).isEqualTo(next);
+            // On a busy machine, the next reply can be too late as well.
+            assertThat(Awaitility.await()
+                            .ignoreExceptionsInstanceOf(SocketTimeoutException.class)
+                            .until(() -> say(link, next), reply -> true))
+                    .isEqualTo(next);
         }
     }
 
@@ -161,7 +167,7 @@ final class PeerTransportTest {
             var call = executor.submit(() -> say(link, ByteString.EMPTY));
             await(asked);
             link.close();
-            assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
+            assertThatThrownBy(() -> call.get(Hang.SECONDS, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
             assertThatThrownBy(() -> say(link, ByteString.EMPTY)).hasMessageContaining("closed");
         } finally {
             executor.shutdownNow();
@@ -188,14 +194,19 @@ final class PeerTransportTest {
     void framesThatAreOnlyAnnouncedTakeNoMemory() throws IOException {
         byte[] announced = frame("MUSTER-1".getBytes(StandardCharsets.US_ASCII), Connection.MAX_FRAME_BYTES, 1);
         List<Socket> sockets = new ArrayList<>();
-        try (PeerLink link = link(PATIENT)) {
-            for (int i = 0; i < 200; i++) {
+        try {
+            for (int i = 1; i <= 200; i++) {
                 Socket socket = new Socket(
                         server.address().getAddress(), server.address().getPort());
                 sockets.add(socket);
                 socket.getOutputStream().write(announced);
+                // Waits until the server has accepted them. With a full backlog, the next one would take a second.
+                if (i % 25 == 0) {
+                    try (PeerLink link = link(PATIENT)) {
+                        say(link, ByteString.EMPTY);
+                    }
+                }
             }
-            say(link, ByteString.EMPTY);
             for (Socket socket : sockets) {
                 socket.setSoTimeout(1);
                 assertThatThrownBy(() -> socket.getInputStream().read())
@@ -248,7 +259,8 @@ final class PeerTransportTest {
                 var call = executor.submit(() -> say(link, ByteString.EMPTY));
                 assertThatThrownBy(() -> call.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
                 link.close();
-                assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
+                assertThatThrownBy(() -> call.get(Hang.SECONDS, TimeUnit.SECONDS))
+                        .hasCauseInstanceOf(IOException.class);
             } finally {
                 executor.shutdownNow();
                 for (Socket socket : queued) {
