@@ -39,6 +39,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -201,6 +202,7 @@ final class NameResolverContractTest {
                 .isEqualTo("host.test:" + port);
     }
 
+    @Tag("long")
     @Test
     void certificatesContainTheServiceOrTheHostOfTheInstance(@TempDir Path folder) throws IOException {
         Path files = folder.resolve("tls");

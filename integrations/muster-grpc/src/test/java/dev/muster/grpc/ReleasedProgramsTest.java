@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code cluster-tests/src/test/resources/recording/programs}.
  */
 @Timeout(60)
+@Tag("long")
 final class ReleasedProgramsTest {
     private static final Path RELEASES = Path.of("../../cluster-tests/src/test/resources/compatibility");
 

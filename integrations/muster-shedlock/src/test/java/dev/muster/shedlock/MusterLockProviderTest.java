@@ -10,10 +10,13 @@ import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.LockHolder;
 import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Reason;
 import dev.muster.junit.MusterExtension;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -31,6 +34,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,10 +45,7 @@ final class MusterLockProviderTest {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final Duration SHORT = Duration.ofMillis(300);
 
-    /** A time within which a test makes several calls, also if a busy machine pauses it for some seconds. */
-    private static final Duration SEVERAL_CALLS = Duration.ofSeconds(7);
-
-    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+    private static final Duration SHORTEST_LEASE = Duration.ofSeconds(1);
 
     private static final AtomicInteger TASKS = new AtomicInteger();
 
@@ -81,6 +82,14 @@ final class MusterLockProviderTest {
         return lock.get();
     }
 
+    /** Repeats an attempt whose lock was over before the registry had confirmed it, as on a busy machine. */
+    private static SimpleLock acquireInTime(Callable<Optional<SimpleLock>> attempt) {
+        return await().ignoreExceptionsMatching(failure ->
+                        failure.getCause() instanceof MusterException cause && cause.reason() == Reason.LEASE_UNKNOWN)
+                .until(attempt, Optional::isPresent)
+                .orElseThrow();
+    }
+
     private boolean isLocked() {
         return otherClient.locks().map(LockHolder::lock).anyMatch(("billing." + report)::equals);
     }
@@ -107,9 +116,9 @@ final class MusterLockProviderTest {
 
     @Test
     void lockEndsAfterItsLongestTimeAlthoughTheTaskRuns() {
-        SimpleLock lock = acquire(provider, report(SHORT, ZERO));
+        SimpleLock lock = acquireInTime(() -> provider.lock(report(SHORT, ZERO)));
 
-        await().atMost(MAX_WAIT).until(() -> !isLocked());
+        await().until(() -> !isLocked());
         SimpleLock next = acquire(otherHost, report());
         lock.unlock();
         assertThat(isLocked()).as("the late release does not end the next lock").isTrue();
@@ -118,7 +127,16 @@ final class MusterLockProviderTest {
 
     @Test
     void lockStaysForItsShortestTimeAlsoWhenTheHostIsStopped() {
-        Duration atLeast = SEVERAL_CALLS;
+        acquire(otherHost, report(LONG, Duration.ofMinutes(4))).unlock();
+        otherClient.close();
+
+        assertThat(provider.lock(report())).isEmpty();
+    }
+
+    @Tag("timed")
+    @Test
+    void lockOfAStoppedHostEndsAfterItsShortestTime() {
+        Duration atLeast = Duration.ofSeconds(3);
         // The shortest time begins between these two.
         long requested = System.nanoTime();
         SimpleLock lock = acquire(otherHost, report(LONG, atLeast));
@@ -127,8 +145,7 @@ final class MusterLockProviderTest {
         lock.unlock();
         otherClient.close();
 
-        assertThat(provider.lock(report())).isEmpty();
-        await().atMost(MAX_WAIT).until(() -> provider.lock(report()).isPresent());
+        await().until(() -> provider.lock(report()).isPresent());
         long free = System.nanoTime();
         assertThat(Duration.ofNanos(free - requested)).isGreaterThanOrEqualTo(atLeast.minusMillis(100));
         assertThat(Duration.ofNanos(free - acquired)).isLessThanOrEqualTo(atLeast.plusSeconds(5));
@@ -154,6 +171,7 @@ final class MusterLockProviderTest {
                                                     done[0]++;
                                                 },
                                                 report());
+                                LockSupport.parkNanos(5_000_000);
                             }
                         },
                         work -> new Thread(work).start()))
@@ -165,13 +183,11 @@ final class MusterLockProviderTest {
 
     @Test
     void extendedLockOutlivesItsFirstTime() {
-        SimpleLock lock = acquire(provider, report(SEVERAL_CALLS, ZERO));
+        SimpleLock extended = acquireInTime(() -> provider.lock(report(SHORTEST_LEASE, ZERO))
+                .flatMap(lock -> lock.extend(LONG, ZERO))
+                .flatMap(again -> again.extend(LONG, ZERO)));
 
-        SimpleLock extended = lock.extend(LONG, ZERO)
-                .flatMap(again -> again.extend(LONG, ZERO))
-                .orElseThrow();
-
-        await().during(SEVERAL_CALLS.plusMillis(500)).atMost(MAX_WAIT).until(this::isLocked);
+        await().during(SHORTEST_LEASE.plusMillis(500)).until(this::isLocked);
         extended.unlock();
         assertThat(isLocked()).isFalse();
     }
@@ -188,8 +204,8 @@ final class MusterLockProviderTest {
 
     @Test
     void endedLockCannotBeExtended() {
-        SimpleLock lock = acquire(provider, report(SHORT, ZERO));
-        await().atMost(MAX_WAIT).until(() -> !isLocked());
+        SimpleLock lock = acquireInTime(() -> provider.lock(report(SHORT, ZERO)));
+        await().until(() -> !isLocked());
 
         assertThat(lock.extend(LONG, ZERO)).isEmpty();
         assertThat(isLocked()).isFalse();
@@ -228,7 +244,7 @@ final class MusterLockProviderTest {
                             LockExtender.extendActiveLock(LONG, ZERO);
                             assertThat(isLocked()).isTrue();
                         },
-                        report(Duration.ofSeconds(10), ZERO));
+                        report(Duration.ofMinutes(1), ZERO));
 
         assertThat(isLocked()).isFalse();
     }
