@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * TestCluster}. The default timeout of a test is 180 s. After each test, the extension heals the cluster and {@linkplain
  * TestCluster#verify verifies} it. After a failed test, it keeps the files of the cluster, and the next test gets a new
  * cluster. Classes with equal values of this annotation share a cluster of embedded nodes. A cluster of processes ends with
- * its class.
+ * its class. On a method, the annotation replaces that of the class.
  *
  * <pre>{@code
  * @ClusterTest(settings = "snapshot.entries=200")
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 @ExtendWith(ClusterTestExtension.class)
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 public @interface ClusterTest {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
+import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
@@ -19,9 +20,11 @@ import org.slf4j.LoggerFactory;
  * configuration is equal and no test has failed on it. A cluster of processes ends with its class, because other JVMs
  * wait for its {@link ProcessLock}. The last embedded cluster ends with the JVM. Supports one test at a time.
  */
-final class ClusterTestExtension implements BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
+final class ClusterTestExtension implements AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTestExtension.class);
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
+    private static final ExtensionContext.Namespace USED =
+            ExtensionContext.Namespace.create(ClusterTestExtension.class);
 
     /** The running cluster and its configuration. */
     private record Running(TestCluster cluster, ClusterTest configuration) {}
@@ -33,22 +36,28 @@ final class ClusterTestExtension implements BeforeEachCallback, AfterEachCallbac
         return parameter.getParameter().getType() == TestCluster.class;
     }
 
+    /** Starts the cluster only now, so that a {@code BeforeEach} method can skip the test without one. */
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return clusterFor(context);
+        return context.getStore(USED)
+                .getOrComputeIfAbsent(Running.class, key -> begin(context), Running.class)
+                .cluster();
     }
 
-    @Override
-    public void beforeEach(ExtensionContext context) {
-        String test = context.getRequiredTestClass().getSimpleName() + "."
-                + context.getRequiredTestMethod().getName();
+    private static Running begin(ExtensionContext context) {
+        Class<?> type = context.getRequiredTestClass();
+        Method method = context.getRequiredTestMethod();
+        Running used = clusterWith(Objects.requireNonNullElse(
+                method.getAnnotation(ClusterTest.class), type.getAnnotation(ClusterTest.class)));
+        String test = type.getSimpleName() + "." + method.getName();
         LOG.info("{}", test);
-        clusterFor(context).nodes().forEach(node -> JavaChild.mark(node.log(), test));
+        used.cluster().nodes().forEach(node -> JavaChild.mark(node.log(), test));
+        return used;
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        Running used = running;
+        Running used = context.getStore(USED).remove(Running.class, Running.class);
         if (used == null) {
             return;
         }
@@ -85,18 +94,17 @@ final class ClusterTestExtension implements BeforeEachCallback, AfterEachCallbac
         }
     }
 
-    private static TestCluster clusterFor(ExtensionContext context) {
-        ClusterTest configuration = context.getRequiredTestClass().getAnnotation(ClusterTest.class);
+    private static Running clusterWith(ClusterTest configuration) {
         Running now = running;
         if (now != null && now.configuration().equals(configuration)) {
-            return now.cluster();
+            return now;
         }
         if (now != null) {
             running = null;
             now.cluster().close();
         }
-        TestCluster started = start(configuration);
-        running = new Running(started, configuration);
+        Running started = new Running(start(configuration), configuration);
+        running = started;
         return started;
     }
 

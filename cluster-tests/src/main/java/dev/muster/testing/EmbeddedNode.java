@@ -21,7 +21,7 @@ import java.util.concurrent.TimeoutException;
  * process, and needs a tenth of its processor time to start. To its peers and clients, a killed node looks like a
  * crashed process. But it completes the writes to its files, so it proves nothing about durability. Thread-safe.
  */
-public final class EmbeddedNode implements RunningNode, AutoCloseable {
+final class EmbeddedNode implements RunningNode {
     /** The exit code of a process after SIGKILL. */
     private static final int KILLED = 137;
 
@@ -54,7 +54,7 @@ public final class EmbeddedNode implements RunningNode, AutoCloseable {
      *
      * @throws dev.muster.server.config.ConfigException if the arguments are invalid
      */
-    public static EmbeddedNode start(Path folder, String name, List<String> arguments) {
+    static EmbeddedNode start(Path folder, String name, List<String> arguments) {
         EffectiveConfig config = ServerConfigLoader.load(arguments, Map.of());
         EmbeddedNode node = new EmbeddedNode(name, folder.resolve(name + ".log"));
         Thread starter = node.threads.start(name + "-start", () -> node.launch(config));
@@ -62,7 +62,12 @@ public final class EmbeddedNode implements RunningNode, AutoCloseable {
         return node;
     }
 
-    /** Returns the log. It also contains the lines of earlier nodes with the same name. */
+    /** Returns false if the system property {@code cluster.test.processes} makes all nodes processes. */
+    static boolean isAllowed() {
+        return !Boolean.getBoolean("cluster.test.processes");
+    }
+
+    @Override
     public Path log() {
         return log;
     }
@@ -94,12 +99,6 @@ public final class EmbeddedNode implements RunningNode, AutoCloseable {
     @Override
     public void printThreads() {
         threads.printStacks();
-    }
-
-    /** Kills the node unless it has ended. */
-    @Override
-    public void close() {
-        kill();
     }
 
     /** Has the first of these founders start an election as soon as all of them can vote. */

@@ -175,6 +175,7 @@ public final class JavaChild implements RunningNode {
     }
 
     /** Returns the log. It also contains the output of earlier processes with the same name. */
+    @Override
     public Path log() {
         return log;
     }

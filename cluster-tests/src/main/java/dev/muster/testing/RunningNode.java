@@ -1,10 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /** A node from its start to its end: a process, or threads in the JVM of the test. Thread-safe. */
-interface RunningNode {
+public interface RunningNode {
+    /**
+     * Starts a node that belongs to no {@link TestCluster}, as an {@link EmbeddedNode} if these are allowed. Does not wait
+     * until it serves.
+     *
+     * @param folder the folder for the log
+     * @param name a name that is unique in the folder
+     * @param arguments valid command line arguments of the node
+     */
+    static RunningNode start(Path folder, String name, List<String> arguments) {
+        return EmbeddedNode.isAllowed()
+                ? EmbeddedNode.start(folder, name, arguments)
+                : JavaChild.start(folder, name, TestNode.SERVER, arguments);
+    }
+
+    /** Returns the log. It also contains the lines of earlier nodes with the same name. */
+    Path log();
+
     /** Returns whether the node has not ended. */
     boolean isAlive();
 

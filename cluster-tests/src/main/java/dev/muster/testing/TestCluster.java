@@ -45,9 +45,6 @@ public final class TestCluster implements AutoCloseable {
     private static final Duration CLIENT_TTL = Duration.ofSeconds(30);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The system property that makes all nodes processes. */
-    private static final String FORCE_PROCESSES = "cluster.test.processes";
-
     /** Long enough that a busy host causes no election. A killed leader is replaced at once with any timeout. */
     private static final String CALM_ELECTIONS = "election.timeout=2s";
 
@@ -101,6 +98,7 @@ public final class TestCluster implements AutoCloseable {
                         .collect(Collectors.joining(",")));
         settings.add("--preset=local");
         if (configuration.embedded
+                && configuration.nodes + configuration.laterNodes > 1
                 && configuration.settings.stream().noneMatch(setting -> setting.startsWith("election.timeout="))) {
             settings.add("--" + CALM_ELECTIONS);
         }
@@ -147,7 +145,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Returns whether the nodes run in the JVM of the test. */
     boolean isEmbedded() {
-        return configuration.embedded && !Boolean.getBoolean(FORCE_PROCESSES);
+        return configuration.embedded && EmbeddedNode.isAllowed();
     }
 
     /** Fails if the nodes run in the JVM of the test. */
@@ -509,9 +507,9 @@ public final class TestCluster implements AutoCloseable {
         }
 
         /**
-         * Sets whether each node is an {@link EmbeddedNode} instead of a process. Such a cluster has an election timeout of
-         * 2 s unless a setting names another one. The system property {@code cluster.test.processes=true} makes its nodes
-         * processes again. Default: false.
+         * Sets whether each node is an {@link EmbeddedNode} instead of a process. With several nodes, the election timeout
+         * is then 2 s, unless a setting names another one. The system property {@code cluster.test.processes=true} makes the
+         * nodes processes again. Default: false.
          */
         public Builder embedded(boolean enabled) {
             embedded = enabled;

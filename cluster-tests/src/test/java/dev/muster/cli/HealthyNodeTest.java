@@ -19,15 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code muster doctor} and {@code muster debug bundle} on a host with a real node that requires TLS. */
 final class HealthyNodeTest {
-    /** Each command opens a new connection with TLS, which can take longer than the default timeout. */
-    private static final Map<String, String> PATIENT = Map.of("MUSTER_TIMEOUT", "60s");
-
     @TempDir
     private Path folder;
 
     @Test
     void doctorFindsNothingAndAReportContainsTheNode() throws IOException {
         try (TestCluster cluster = TestCluster.named("doctor")
+                .embedded(true)
                 .nodes(1)
                 .tls(true)
                 .setting("disk.reserve=1MiB")
@@ -38,7 +36,6 @@ final class HealthyNodeTest {
                     "MUSTER_CACERT", tls.resolve("ca.pem").toString(),
                     "MUSTER_CERT", tls.resolve("operator.pem").toString(),
                     "MUSTER_KEY", tls.resolve("operator-key.pem").toString()));
-            environment.putAll(PATIENT);
             Path config = Files.writeString(
                     folder.resolve("muster.yaml"),
                     node.arguments().stream()
@@ -65,7 +62,7 @@ final class HealthyNodeTest {
                     .isEqualTo(new Result(0, "everything is in order\n", ""));
 
             // Without certificates of the caller, the command uses those of the node.
-            assertThat(InProcessCli.run(PATIENT, "doctor", "--config", config.toString())
+            assertThat(InProcessCli.run(Map.of(), "doctor", "--config", config.toString())
                             .exitCode())
                     .isZero();
 

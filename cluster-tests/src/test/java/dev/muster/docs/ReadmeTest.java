@@ -25,7 +25,7 @@ final class ReadmeTest {
     @Test
     void javaExamplesCompileAndRun() throws IOException, ReflectiveOperationException {
         String lines = readme.blocks("java").get(0);
-        try (TestCluster cluster = TestCluster.named("readme").start()) {
+        try (TestCluster cluster = TestCluster.named("readme").embedded(true).start()) {
             String printed =
                     JavaLines.compile(folder, ports(lines, cluster.endpoints())).run();
 

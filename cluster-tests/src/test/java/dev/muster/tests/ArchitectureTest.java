@@ -10,10 +10,13 @@ import com.tngtech.archunit.lang.ArchRule;
 
 @AnalyzeClasses(packages = {"dev.muster.testing", "dev.muster.tests"})
 final class ArchitectureTest {
+    /** The exception is the class that starts and ends a node. */
     @ArchTest
     static final ArchRule testKitUsesOnlyTheClientApi = noClasses()
             .that()
             .resideInAPackage("dev.muster.testing..")
+            .and()
+            .doNotHaveSimpleName("EmbeddedNode")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

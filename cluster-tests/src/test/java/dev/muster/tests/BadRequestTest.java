@@ -68,7 +68,7 @@ import org.junit.jupiter.api.Test;
  * Invalid requests, which the Java client never sends. The node refuses each of them with a reason. They change neither
  * the leader, nor the term, nor any state.
  */
-@ClusterTest
+@ClusterTest(embedded = true)
 final class BadRequestTest {
     private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(10);
 

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that may open few files. */
 @ClusterTest(nodes = 1)
+@Tag("long")
 final class FileDescriptorsTest {
     private static final int HTTP_PORT_OFFSET = 2;
     private static final int DNS_PORT_OFFSET = 3;

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses the HTTP port with curl, as scripts do. */
 @ClusterTest(embedded = true)
+@Tag("long")
 final class HttpTest {
     private static final String INSTANCE = "{\"lease\":%d,\"endpoints\":[{\"name\":\"http\",\"protocol\":\"http\","
             + "\"host\":\"10.0.0.1\",\"port\":80}]}";

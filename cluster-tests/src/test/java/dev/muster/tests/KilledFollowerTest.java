@@ -8,10 +8,12 @@ import dev.muster.testing.StateHashes;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower that was down while the other nodes retained their logs. It needs no snapshot. */
 @ClusterTest
+@Tag("long")
 final class KilledFollowerTest {
     @Test
     void killedFollowerCatchesUpFromTheLog(TestCluster cluster) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.muster.client.StateHash;
+import dev.muster.testing.ProcessLock;
 import dev.muster.testing.StateHashes;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -56,6 +58,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
+@ExtendWith(ProcessLock.class)
 final class MalformedInputTest {
     private static final byte[] PEER_GREETING = "MUSTER-1".getBytes(StandardCharsets.US_ASCII);
     private static final int FLOOD = 10_000;

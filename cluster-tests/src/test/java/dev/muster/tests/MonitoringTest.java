@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.testing.ClusterTest;
+import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +27,11 @@ import org.junit.jupiter.api.Test;
 final class MonitoringTest {
     private static final Path FILES = Path.of("..", "deploy", "monitoring");
     private static final String NO_LEADER = "MusterNoLeader";
+
+    @BeforeEach
+    void skipWithoutPrometheus() {
+        var unused = Programs.find("prometheus");
+    }
 
     @Tag("long")
     @Test

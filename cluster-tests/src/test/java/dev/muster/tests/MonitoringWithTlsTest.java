@@ -6,18 +6,27 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.ClusterTest.Tls;
+import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A Prometheus server with the configuration of the distribution, and a cluster that requires TLS. */
-@ClusterTest(nodes = 1, tls = Tls.REQUIRED)
+@ClusterTest(embedded = true, nodes = 1, tls = Tls.REQUIRED)
+@Tag("long")
 final class MonitoringWithTlsTest {
     private static final Path FILES = Path.of("..", "deploy", "monitoring");
+
+    @BeforeEach
+    void skipWithoutPrometheus() {
+        var unused = Programs.find("prometheus");
+    }
 
     @Test
     void exampleReachesTheNodesByName(TestCluster cluster) throws IOException {

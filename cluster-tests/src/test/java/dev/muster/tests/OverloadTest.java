@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A client that sends more requests than the nodes accept from one caller. */
-@ClusterTest(tls = ClusterTest.Tls.REQUIRED, settings = "limit.requests=500")
+@ClusterTest(embedded = true, tls = ClusterTest.Tls.REQUIRED, settings = "limit.requests=500")
 final class OverloadTest {
     private static final int ROUNDS = 20;
     private static final int WRITES = 100;

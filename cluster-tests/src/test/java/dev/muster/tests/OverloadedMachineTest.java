@@ -9,6 +9,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.testing.HoldRegistration;
 import dev.muster.testing.JavaChild;
 import dev.muster.testing.Overload;
+import dev.muster.testing.ProcessLock;
 import dev.muster.testing.TestCluster;
 import java.time.Duration;
 import java.util.Comparator;
@@ -19,10 +20,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Three nodes that all get a fifth of the time. With the configured election timeouts no leader would stay. */
 @Tag("long")
 @Timeout(240)
+@ExtendWith(ProcessLock.class)
 final class OverloadedMachineTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration LEASE = Duration.ofSeconds(10);

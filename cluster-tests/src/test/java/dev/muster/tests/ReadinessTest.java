@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The readiness that nodes report. Load balancers and rolling restarts rely on it. */
-@ClusterTest(badNetwork = true)
+@ClusterTest(embedded = true)
 final class ReadinessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -32,6 +32,7 @@ final class ReadinessTest {
 
     @Tag("long")
     @Test
+    @ClusterTest(embedded = true, badNetwork = true, settings = "election.timeout=500ms")
     void followerWhoseRaftPortIsBlockedIsNotReadyUntilItHasCaughtUp(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(50);
         TestNode follower = cluster.followers().get(0);
@@ -69,6 +70,7 @@ final class ReadinessTest {
 
     @Tag("long")
     @Test
+    @ClusterTest
     void discoveryIsAnsweredFromTheMomentWhenANodeHasCaughtUp(TestCluster cluster) throws Exception {
         ServiceInstance scraped = ServiceInstance.of("scraped", "a").endpoint("metrics", "10.0.0.1", 9100);
         long written = cluster.client()

@@ -4,22 +4,23 @@ package dev.muster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.Exit;
 import dev.muster.testing.JavaChild;
+import dev.muster.testing.RunningNode;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Nodes that must not start. Each one logs the reason in one line, exits with the code for this reason, and does not
  * affect the running nodes.
  */
-@ClusterTest
+@ClusterTest(embedded = true)
 final class RefusedStartTest {
     private static final String SERVER = "dev.muster.server.Main";
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
@@ -27,87 +28,69 @@ final class RefusedStartTest {
     @Test
     void usedPortIsReported(TestCluster cluster) {
         TestNode running = cluster.node(1);
-        JavaChild second = start(
-                cluster, "port-taken", replace(running.arguments(), "--data=", "--data=" + newFolder(cluster, "port")));
+        List<String> arguments = replace(running.arguments(), "--data=", "--data=" + newFolder(cluster, "port"));
 
-        Exit exit = second.awaitExit(EXIT_TIMEOUT);
-
-        assertThat(exit.code()).isEqualTo(75);
-        assertThat(second.output())
-                .contains("cannot listen at " + running.endpoint() + " for clients: another process uses the port")
-                .doesNotContain("\tat ");
+        assertRefused(
+                start(cluster, "port-taken", arguments),
+                75,
+                "cannot listen at " + running.endpoint() + " for clients: another process uses the port");
     }
 
+    /** A process: its exit code is real, and only the lock of the operating system can keep it out. */
     @Test
     void usedDataFolderIsReported(TestCluster cluster) {
         TestNode running = cluster.node(1);
-        int port = cluster.sparePort();
-        List<String> arguments = replace(running.arguments(), "--listen=", "--listen=127.0.0.1:" + port).stream()
-                .map(argument -> argument.replace(running.endpoint(), "127.0.0.1:" + port))
+        String address = "127.0.0.1:" + cluster.sparePort();
+        List<String> arguments = running.arguments().stream()
+                .map(argument -> argument.replace(running.endpoint(), address))
                 .toList();
-        JavaChild second = start(cluster, "data-in-use", arguments);
 
-        Exit exit = second.awaitExit(EXIT_TIMEOUT);
-
-        assertThat(exit.code()).isEqualTo(73);
-        assertThat(second.output()).contains(running.data().toString()).doesNotContain("\tat ");
+        assertRefused(
+                JavaChild.start(cluster.folder(), "data-in-use", SERVER, arguments),
+                73,
+                running.data() + " is used by another running node");
     }
 
-    @Tag("long")
     @Test
     void dataFolderOfAnotherClusterIsRefused(TestCluster cluster) {
         TestNode node = cluster.followers().get(0);
         node.stop();
-        JavaChild other =
-                start(cluster, "foreign-data", replace(node.arguments(), "--cluster=", "--cluster=elsewhere"));
 
-        Exit exit = other.awaitExit(EXIT_TIMEOUT);
-
-        assertThat(exit.code()).isEqualTo(76);
-        assertThat(other.output()).contains("elsewhere").doesNotContain("\tat ");
+        assertRefused(
+                start(cluster, "foreign-data", inAnotherCluster(node)),
+                76,
+                "not to node " + node + " of cluster elsewhere");
     }
 
     @Test
     void peersOfAnotherClusterAreRefused(TestCluster cluster) {
         TestNode node = cluster.followers().get(0);
         node.stop();
-        JavaChild other = start(
-                cluster,
-                "foreign-peers",
-                replace(
-                        replace(node.arguments(), "--cluster=", "--cluster=elsewhere"),
-                        "--data=",
-                        "--data=" + newFolder(cluster, "foreign")));
+        List<String> arguments = replace(inAnotherCluster(node), "--data=", "--data=" + newFolder(cluster, "foreign"));
 
-        Exit exit = other.awaitExit(EXIT_TIMEOUT);
-
-        assertThat(exit.code()).isEqualTo(76);
-        assertThat(other.output()).contains("elsewhere").doesNotContain("\tat ");
+        assertRefused(start(cluster, "foreign-peers", arguments), 76, "elsewhere");
     }
 
+    @Tag("long")
     @Test
-    void unknownSettingIsRefusedWithTheMostSimilarOne(TestCluster cluster) {
-        List<String> arguments = new ArrayList<>(cluster.node(1).arguments());
-        arguments.add("--snapshot.entrys=5");
-        JavaChild process = start(cluster, "unknown-setting", arguments);
+    void unknownSettingIsRefusedWithTheMostSimilarOne(@TempDir Path folder) {
+        JavaChild process = JavaChild.start(
+                folder, "unknown-setting", SERVER, List.of("--data=" + folder.resolve("data"), "--snapshot.entrys=5"));
 
-        Exit exit = process.awaitExit(EXIT_TIMEOUT);
-
-        assertThat(exit.code()).isEqualTo(3);
-        assertThat(process.output())
-                .contains("snapshot.entrys")
-                .contains("snapshot.entries")
-                .doesNotContain("\tat ");
+        assertRefused(process, 3, "snapshot.entrys", "snapshot.entries");
     }
 
-    private static JavaChild start(TestCluster cluster, String name, List<String> arguments) {
-        JavaChild child = JavaChild.start(cluster.folder(), name, SERVER, arguments);
-        cluster.closedWithCluster(() -> {
-            if (child.isAlive()) {
-                child.kill();
-            }
-        });
-        return child;
+    private static RunningNode start(TestCluster cluster, String name, List<String> arguments) {
+        return RunningNode.start(cluster.folder(), name, arguments);
+    }
+
+    private static void assertRefused(RunningNode node, int code, String... reason) {
+        assertThat(node.awaitExit(EXIT_TIMEOUT).code()).isEqualTo(code);
+        assertThat(node.log()).content(StandardCharsets.UTF_8).contains(reason).doesNotContain("\tat ");
+    }
+
+    private static List<String> inAnotherCluster(TestNode node) {
+        return replace(node.arguments(), "--cluster=", "--cluster=elsewhere");
     }
 
     private static Path newFolder(TestCluster cluster, String name) {

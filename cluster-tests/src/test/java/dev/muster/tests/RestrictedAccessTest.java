@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,16 +42,14 @@ final class RestrictedAccessTest {
     final KeeperHost host = new KeeperHost();
 
     @Test
-    void eachProgramWorksWithItsRole() throws Exception {
-        try (TestCluster cluster = TestCluster.named("access").start()) {
+    void serviceAndBackupWorkWithTheirRoles() throws Exception {
+        try (TestCluster cluster = TestCluster.named("access").embedded(true).start()) {
             AccessAdmin access = cluster.client().access();
-            String operator = principal(access, "alice", "operator");
+            principal(access, "alice", "operator");
             access.setRole(new AccessRole("orders", List.of(AccessRule.parse("read,register:*/orders*"))));
             MusterClient orders = client(cluster, principal(access, "orders-app", "orders"));
-            String keeper = principal(access, "keeper-1", "keeper");
             String backup = principal(access, "backup-1", "backup");
             access.setPrincipal(AccessAdmin.ANONYMOUS, List.of());
-            MusterClient alice = client(cluster, operator);
 
             orders.register(ServiceInstance.of("orders", "a").endpoint("grpc", "10.0.0.1", 80));
             ServiceView view = orders.view("orders");
@@ -61,7 +60,6 @@ final class RestrictedAccessTest {
                             MusterException.class,
                             denied -> assertThat(denied.reason()).isEqualTo(MusterException.Reason.PERMISSION_DENIED));
 
-            keepUnit(cluster, keeper, alice);
             followBackup(cluster, backup);
 
             recoverAccess(cluster.awaitLeader());
@@ -69,6 +67,20 @@ final class RestrictedAccessTest {
             cluster.awaitLeader().kill();
             orders.register(ServiceInstance.of("orders", "b").endpoint("grpc", "10.0.0.2", 80));
             awaitSize(view, 2);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void keeperWorksWithItsRole() throws Exception {
+        try (TestCluster cluster =
+                TestCluster.named("keeper-access").embedded(true).start()) {
+            AccessAdmin access = cluster.client().access();
+            String operator = principal(access, "alice", "operator");
+            String keeper = principal(access, "keeper-1", "keeper");
+            access.setPrincipal(AccessAdmin.ANONYMOUS, List.of());
+
+            keepUnit(cluster, keeper, client(cluster, operator));
         }
     }
 

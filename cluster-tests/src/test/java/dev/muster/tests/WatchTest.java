@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Views whose node is killed or paused, and a client with many views. */
-@ClusterTest
+@ClusterTest(embedded = true)
 final class WatchTest {
     private static final int VIEWS = 12;
 
@@ -48,6 +48,7 @@ final class WatchTest {
 
     @Test
     @Tag("long")
+    @ClusterTest
     void viewsOfAPausedNodeContinueAtOtherNodes(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(20);
         List<RecordedView> views = new ArrayList<>();

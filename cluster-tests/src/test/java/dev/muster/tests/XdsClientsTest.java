@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Timeout;
  * has no instance, their calls fail at once.
  */
 @ClusterTest(settings = {"consul=on", "xds=on"})
-@Tag("long")
 final class XdsClientsTest {
     private static final Path JAVA_CLIENT = Path.of("..", "integrations", "tests", "bridge-grpc-client", "target");
     private static final String ALL_NODES = "registry.test";
@@ -46,6 +45,7 @@ final class XdsClientsTest {
 
     @Test
     @Timeout(value = 360, unit = TimeUnit.SECONDS)
+    @Tag("long")
     void onlyCallsToKilledInstancesFail(TestCluster cluster) throws IOException {
         callThroughAllFaults(cluster, Duration.ofSeconds(3));
     }

@@ -40,7 +40,6 @@ import org.slf4j.LoggerFactory;
 
 /** The web console in Chromium, on a cluster with its own services. Skipped if Chromium is not installed. */
 @ClusterTest(settings = "expiry.budget-percent=100")
-@Tag("long")
 final class ConsoleTest {
     private static final Duration RETRIES = Duration.ofSeconds(60);
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleTest.class);
@@ -54,6 +53,7 @@ final class ConsoleTest {
     final KeeperHost host = new KeeperHost();
 
     @Test
+    @Tag("long")
     void metadataIsShownLiterally(TestCluster cluster) {
         Map<String, String> metadata = new TreeMap<>(Map.of(
                 "<script>throw 1</script>",
@@ -79,6 +79,7 @@ final class ConsoleTest {
     }
 
     @Test
+    @Tag("long")
     void locksAreNoServices(TestCluster cluster) {
         String owner = "<b>report</b> on host-1";
         MusterLock lock = cluster.client().lock(LockRequest.of("nightly-report").owner(owner));
@@ -100,6 +101,7 @@ final class ConsoleTest {
     }
 
     @Test
+    @Tag("long")
     void oneClickShowsWhyAnInstanceIsMissing(TestCluster cluster) throws IOException, InterruptedException {
         MusterClient client = cluster.client();
         for (int i = 1; i <= 4; i++) {
@@ -129,6 +131,7 @@ final class ConsoleTest {
     }
 
     @Test
+    @Tag("long")
     void instancesCanBeSearchedAndSorted(TestCluster cluster) {
         List<Change> changes = new ArrayList<>();
         for (int i = 1; i <= 30; i++) {
@@ -149,6 +152,7 @@ final class ConsoleTest {
     }
 
     @Test
+    @Tag("long")
     void aLeaderThatChangesAllTheTimeIsAProblem(TestCluster cluster) {
         for (int i = 0; i < 4; i++) {
             TestNode next = cluster.followers().get(0);
@@ -164,6 +168,7 @@ final class ConsoleTest {
     }
 
     @Test
+    @Tag("long")
     void aKilledServiceIsShownUntilItsKeeperHasStartedItAgain(TestCluster cluster) throws IOException {
         Path ready = Files.createFile(host.folder().resolve("ready"));
         host.manifest("kept", """
@@ -189,6 +194,7 @@ final class ConsoleTest {
     }
 
     @Test
+    @Tag("long")
     void lostNodesAndTheNewLeaderAppearWithoutAReload(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
         List<TestNode> followers = cluster.followers();
@@ -212,6 +218,7 @@ final class ConsoleTest {
     }
 
     @Test
+    @Tag("long")
     void aThousandServicesWithManyChangesStayResponsive(TestCluster cluster) {
         MusterClient client = cluster.client();
         List<Change> changes = new ArrayList<>();

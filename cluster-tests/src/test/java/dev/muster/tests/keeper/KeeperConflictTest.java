@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Units that run but cannot be registered. The keeper reports the reason and registers them later. */
-@ClusterTest(nodes = 1)
+@ClusterTest(embedded = true, nodes = 1)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("long")
 final class KeeperConflictTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -39,7 +40,6 @@ final class KeeperConflictTest {
     @RegisterExtension
     final KeeperHost second = new KeeperHost();
 
-    @Tag("long")
     @Test
     void hostsWithTheSameManifestDoNotReplaceEachOther(TestCluster cluster) {
         MusterClient client = cluster.client();

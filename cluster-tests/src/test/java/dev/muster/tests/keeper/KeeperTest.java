@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A keeper process, and the registrations and events of its units. */
-@ClusterTest(nodes = 1)
+@ClusterTest(embedded = true, nodes = 1)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class KeeperTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -119,6 +119,7 @@ final class KeeperTest {
     }
 
     @Test
+    @Tag("long")
     void serviceKilledDuringAnOutageIsRestartedAndReportedOnce(TestCluster cluster) throws IOException {
         JavaChild keeper = keeper(cluster);
         awaitListed(cluster.client());
@@ -152,6 +153,7 @@ final class KeeperTest {
     }
 
     @Test
+    @Tag("long")
     void serviceWithoutMemoryIsReplacedWithMoreMemoryWithoutAGap(TestCluster cluster) throws Exception {
         host.manifest("kept", """
                 argv: [%s, '${port.http}']
@@ -197,6 +199,7 @@ final class KeeperTest {
     }
 
     @Test
+    @Tag("long")
     void explainReportsAnExhaustedRestartBudget(TestCluster cluster) {
         host.manifest("kept", """
                 argv: [/bin/false]

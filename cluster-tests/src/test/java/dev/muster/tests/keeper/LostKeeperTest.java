@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,8 +27,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The events of a host whose keeper is killed. The setting gives this test its own cluster, because keepers of other
  * tests would use up the expiry budget.
  */
-@ClusterTest(nodes = 1, settings = "expiry.budget-percent=100")
+@ClusterTest(embedded = true, nodes = 1, settings = "expiry.budget-percent=100")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("long")
 final class LostKeeperTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final LookupQuery KEEPERS = LookupQuery.of("keeper").namespace("muster");

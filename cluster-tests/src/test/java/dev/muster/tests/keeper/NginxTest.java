@@ -12,6 +12,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
+import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
@@ -26,13 +27,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A keeper with nginx. Skipped if there is no nginx on the path. */
-@ClusterTest(nodes = 1)
+@ClusterTest(embedded = true, nodes = 1)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("long")
 final class NginxTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int REQUESTS = 20;
@@ -42,6 +46,11 @@ final class NginxTest {
 
     @RegisterExtension
     final KeeperHost host = new KeeperHost();
+
+    @BeforeEach
+    void skipWithoutNginx() {
+        var unused = Programs.find("nginx");
+    }
 
     @AfterEach
     void stopServers() {

@@ -35,8 +35,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * The routes that a keeper writes for a proxy. The proxy is a shell script: its check refuses port 6666, and its reload
  * copies the routes to a file that the test reads.
  */
-@ClusterTest(nodes = 1)
+@ClusterTest(embedded = true, nodes = 1)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("long")
 final class RoutesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern AGE = Pattern.compile("\"ageMillis\":([0-9]+)");
@@ -94,7 +95,6 @@ final class RoutesTest {
         awaitLoaded(":1001", ":1003");
     }
 
-    @Tag("long")
     @Test
     void routesAndTheirAgeSurviveAnOutageOfTheRegistryAndOfTheKeeper(TestCluster cluster) {
         JavaChild first = keeper(cluster);

@@ -4,7 +4,7 @@ package dev.muster.tests.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.cli.Main;
+import dev.muster.cli.InProcessCli;
 import dev.muster.client.Change;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
@@ -25,12 +25,15 @@ import dev.muster.v1.Instance;
 import dev.muster.v1.RegisterRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** {@code muster explain} reports why an instance is listed or not, and the event that caused this. */
-@ClusterTest(settings = {"expiry.window=60s", "expiry.hold=60s"})
+@ClusterTest(
+        embedded = true,
+        settings = {"expiry.window=60s", "expiry.hold=60s"})
 @Timeout(120)
 final class ExplainTest {
     private static final Duration TTL = Duration.ofSeconds(3);
@@ -40,9 +43,8 @@ final class ExplainTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private int commands;
-
     @Test
+    @Tag("long")
     void killedProcessIsExplainedByItsLostSession(TestCluster cluster) {
         JavaChild process = JavaChild.start(
                 cluster.folder(),
@@ -85,7 +87,6 @@ final class ExplainTest {
                 .contains("the expiry budget keeps it listed: service default/fleet");
     }
 
-    @Tag("long")
     @Test
     void deregisteredDrainingAndDownInstancesAreExplainedByTheirAuthor(TestCluster cluster) {
         MusterClient owner = cluster.client();
@@ -125,7 +126,7 @@ final class ExplainTest {
                         + " 127\\.0\\.0\\.1");
     }
 
-    private org.assertj.core.api.AbstractStringAssert<?> assertExplained(
+    private static org.assertj.core.api.AbstractStringAssert<?> assertExplained(
             TestCluster cluster, String instance, String listed, String reason, EventType cause) {
         return assertLine(cluster, explain(cluster, instance).get(0), listed, reason, cause);
     }
@@ -146,22 +147,16 @@ final class ExplainTest {
     }
 
     /** Returns the output lines of the command. */
-    private List<String> explain(TestCluster cluster, String target) {
-        JavaChild command = JavaChild.start(
-                cluster.folder(),
-                "explain-" + ++commands,
-                Main.class.getName(),
-                List.of(
-                        "explain",
-                        target,
-                        "-w",
-                        "simple",
-                        "--timeout",
-                        "30s",
-                        "--endpoints",
-                        String.join(",", cluster.endpoints())));
-        command.awaitExit(TIMEOUT);
-        return command.output().lines().filter(line -> line.contains("\t")).toList();
+    private static List<String> explain(TestCluster cluster, String target) {
+        InProcessCli.Result result = InProcessCli.run(
+                Map.of("MUSTER_ENDPOINTS", String.join(",", cluster.endpoints())),
+                Integer.MAX_VALUE,
+                "explain",
+                target,
+                "-w",
+                "simple");
+        assertThat(result.out()).as(result.err()).isNotEmpty();
+        return result.out().lines().filter(line -> line.contains("\t")).toList();
     }
 
     private static void awaitEvent(TestCluster cluster, String service, EventType type) {

@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Numbers stay unique while leaders are killed or paused, responses are lost, and owners of key sets are killed. */
-@ClusterTest(badNetwork = true)
+@ClusterTest(embedded = true, badNetwork = true)
 final class KeysetTest {
     private static final Logger LOG = LoggerFactory.getLogger(KeysetTest.class);
     private static final int TAKERS = 16;
@@ -65,6 +65,7 @@ final class KeysetTest {
 
     @Test
     @Tag("long")
+    @ClusterTest(badNetwork = true)
     void pausedLeadersAndLostRepliesIssueNoNumberTwice(TestCluster cluster) {
         takeNumbersDuringFaults(cluster, "slept", 2, LeaderFault.PAUSE);
     }
@@ -72,6 +73,7 @@ final class KeysetTest {
     @Test
     @Tag("slow")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    @ClusterTest(badNetwork = true)
     void tenPausedLeadersAndLostRepliesIssueNoNumberTwice(TestCluster cluster) {
         takeNumbersDuringFaults(cluster, "slept-long", 10, LeaderFault.PAUSE);
     }

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Timeout;
 
 /** Connections between nodes that drop data in one direction, are slow, or are reset. */
 @ClusterTest(badNetwork = true)
-@Tag("long")
 final class CutNetworkTest {
     @Test
+    @Tag("long")
     void followerWithoutIncomingDataDoesNotDeposeTheLeader(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(50);
         TestNode leader = cluster.awaitLeader();
@@ -47,6 +47,7 @@ final class CutNetworkTest {
     }
 
     @Test
+    @Tag("long")
     void leaderWithoutIncomingAcknowledgementsStepsDown(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(50);
         Readers readers = Readers.start(cluster);
@@ -69,6 +70,7 @@ final class CutNetworkTest {
     }
 
     @Test
+    @Tag("long")
     void allNodesCatchUpAfterTheirConnectionsWereReset(TestCluster cluster) {
         breakConnections(cluster, 1);
     }
@@ -100,6 +102,7 @@ final class CutNetworkTest {
     }
 
     @Test
+    @Tag("long")
     void slowFollowerDoesNotDelayWrites(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(50);
         TestNode leader = cluster.awaitLeader();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Writes that are executed although their responses are lost. The client sends them again. */
 @ClusterTest(
+        embedded = true,
         badNetwork = true,
         settings = {"snapshot.entries=100", "log.segment=64KiB", "log.keep-bytes=0"})
 final class LostReplyTest {

@@ -11,7 +11,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
 import dev.muster.support.PortBlock;
-import dev.muster.testing.JavaChild;
+import dev.muster.testing.RunningNode;
 import dev.muster.tls.TlsFiles;
 import dev.muster.tls.authority.Subject;
 import dev.muster.tls.authority.TlsFolder;
@@ -44,7 +44,7 @@ final class TlsClusterTest {
     private static final int NODES = 3;
 
     private final PortBlock ports = PortBlock.reserve(NODES);
-    private final Map<String, JavaChild> nodes = new TreeMap<>();
+    private final Map<String, RunningNode> nodes = new TreeMap<>();
     private final List<AutoCloseable> opened = new ArrayList<>();
 
     @TempDir
@@ -68,7 +68,7 @@ final class TlsClusterTest {
         for (AutoCloseable each : opened) {
             each.close();
         }
-        nodes.values().forEach(JavaChild::kill);
+        nodes.values().forEach(RunningNode::kill);
         ports.close();
     }
 
@@ -140,8 +140,8 @@ final class TlsClusterTest {
 
     private void restartAll(String mode, MusterClient client) {
         for (String name : names()) {
-            JavaChild node = nodes.get(name);
-            assertThat(node.stop().code()).as(node::output).isZero();
+            RunningNode node = nodes.get(name);
+            assertThat(node.stop().code()).as("exit code, see %s", node.log()).isZero();
             start(name, mode);
             awaitReady(client, name);
         }
@@ -150,10 +150,9 @@ final class TlsClusterTest {
     private void start(String name, String mode) {
         nodes.put(
                 name,
-                JavaChild.start(
+                RunningNode.start(
                         folder,
                         name,
-                        "dev.muster.server.Main",
                         List.of(
                                 "--node=" + name,
                                 "--data=" + folder.resolve("data-" + name),
@@ -161,7 +160,7 @@ final class TlsClusterTest {
                                         + names().stream()
                                                 .map(peer -> peer + "=" + address(peer))
                                                 .collect(Collectors.joining(",")),
-                                "--preset=local",
+                                "--election.timeout=2s",
                                 "--tls.mode=" + mode,
                                 "--tls.ca=" + certificates.resolve("ca.pem"),
                                 "--tls.cert=" + certificates.resolve(name + ".pem"),

@@ -13,6 +13,7 @@ import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One follower and a client lose their connection to the leader, while the other follower still reaches it. */
@@ -37,6 +38,7 @@ final class UnreachableLeaderTest {
     }
 
     @Test
+    @Tag("long")
     void clientOfAFollowerThatLosesTheLeaderWritesThroughAnotherNode(TestCluster cluster) {
         Network network = cluster.network();
         TestNode leader = cluster.awaitLeader();

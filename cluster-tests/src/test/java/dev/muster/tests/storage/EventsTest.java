@@ -43,7 +43,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The event log. The cluster purges its log after each snapshot, so a wiped node needs a snapshot installation. */
-@ClusterTest(settings = {"snapshot.entries=100", "log.segment=64KiB", "log.keep-bytes=0"})
+@ClusterTest(
+        embedded = true,
+        settings = {"snapshot.entries=100", "log.segment=64KiB", "log.keep-bytes=0"})
 final class EventsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

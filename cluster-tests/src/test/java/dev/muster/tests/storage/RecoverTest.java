@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.testing.Exit;
 import dev.muster.testing.JavaChild;
+import dev.muster.testing.ProcessLock;
 import dev.muster.testing.StateHashes;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -16,10 +17,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Two of three nodes have lost their disks permanently. */
 @Tag("long")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@ExtendWith(ProcessLock.class)
 final class RecoverTest {
     private static final String RECOVER = "dev.muster.server.recover.Main";
     private static final int IN_USE = 73;

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that return after an outage. The cluster purges its log after each snapshot. */
-@ClusterTest(settings = {"snapshot.entries=100", "log.segment=64KiB", "log.keep-bytes=0"})
+@ClusterTest(
+        embedded = true,
+        settings = {"snapshot.entries=100", "log.segment=64KiB", "log.keep-bytes=0"})
 final class ReturningNodeTest {
     @Test
     @Tag("long")

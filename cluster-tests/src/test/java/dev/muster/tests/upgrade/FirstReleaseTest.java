@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.Change;
 import dev.muster.client.ServiceInstance;
+import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Release;
 import dev.muster.testing.StateHashes;
 import dev.muster.testing.TestCluster;
@@ -14,9 +15,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A cluster that release 0.1.0 has founded accepts nodes of this release, and is upgraded to it in one step. */
 @Tag("upgrade")
+@ExtendWith(ProcessLock.class)
 final class FirstReleaseTest {
     private static final String SERVICE = "orders";
 

@@ -9,6 +9,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
+import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("upgrade")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@ExtendWith(ProcessLock.class)
 final class RolledBackFilesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CLI = "dev.muster.cli.Main";

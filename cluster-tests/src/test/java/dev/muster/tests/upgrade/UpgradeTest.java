@@ -7,6 +7,7 @@ import dev.muster.cli.InProcessCli;
 import dev.muster.client.Change;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -17,12 +18,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * A rolling upgrade from the previous release, a rollback, and a finished upgrade, under the load of clients of both
  * releases.
  */
 @Tag("upgrade")
+@ExtendWith(ProcessLock.class)
 final class UpgradeTest {
     /** A long election timeout, so that a busy host causes no elections. Nodes detect a killed leader without it. */
     private static final String ELECTION_TIMEOUT = "2s";
