@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
-import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.Change;
 import dev.muster.client.LookupQuery;
@@ -22,24 +21,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The class path of the JVMs that tests start, and a class data sharing (CDS) archive for it. The archive more than
- * halves the start time of a node, and tests start hundreds of nodes. It is created once for each class path and JVM,
- * by a node that serves some requests. The JVM archives only classes in jars, so there is no archive if the modules are
+ * halves the start time of a node, and pays from about the fifth node on. It is created once for each class path and
+ * JVM, by a node that serves some requests. The JVM archives only classes in jars, so there is no archive if the modules are
  * folders of classes. Immutable.
  */
 final class ClassArchive {
     private static final Logger LOG = LoggerFactory.getLogger(ClassArchive.class);
     private static final Duration TRAINING_TIMEOUT = Duration.ofSeconds(60);
-    private static final int NODES = 2;
-
-    /** With the default timeout, two nodes on a busy host depose each other again and again. */
-    private static final String ELECTION_TIMEOUT = "2s";
+    private static final String NODE = "n1";
 
     private final String classPath;
     private final List<String> options;
@@ -93,90 +88,51 @@ final class ClassArchive {
     }
 
     /**
-     * Starts a cluster of two nodes. The first node serves requests as a follower and as the leader, and archives its
-     * loaded classes when it ends.
+     * Starts a single node, which serves some requests and archives its loaded classes when it ends. A second node would add
+     * few classes and double the cost.
      */
     private static void createArchive(Path archive, String classPath, List<String> jvmOptions)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         Path folder = TestFolders.fresh("class-archive");
-        TestCertificates certificates = TestCertificates.create(
-                folder.resolve("tls"),
-                IntStream.range(0, NODES).mapToObj(ClassArchive::name).toList());
-        List<Process> nodes = new ArrayList<>();
-        try (PortBlock ports = PortBlock.reserve(NODES)) {
-            List<String> endpoints = IntStream.range(0, NODES)
-                    .mapToObj(index -> "127.0.0.1:" + ports.port(index))
-                    .toList();
-            for (int index = 0; index < NODES; index++) {
-                List<String> command = new ArrayList<>();
-                command.add(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString());
-                command.addAll(jvmOptions);
-                command.addAll(List.of("-Xlog:cds=off", "-Xlog:cds+dynamic=off"));
-                if (index == 0) {
-                    command.add("-XX:ArchiveClassesAtExit=" + archive);
-                }
-                command.addAll(List.of("-cp", classPath, TestNode.SERVER));
-                command.addAll(arguments(folder, endpoints, index));
-                if (classPath.contains("registry-tls")) {
-                    // The nodes use TLS, and the client below uses plaintext: the archive needs the classes for both.
-                    // Release 0.1.0 has no TLS.
-                    command.addAll(certificates.settings(name(index), "prefer"));
-                }
-                nodes.add(new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve(name(index) + ".log").toFile())
-                        .start());
+        try (PortBlock ports = PortBlock.reserve(1)) {
+            String endpoint = "127.0.0.1:" + ports.port(0);
+            List<String> command = new ArrayList<>();
+            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            command.addAll(jvmOptions);
+            command.addAll(List.of("-Xlog:cds=off", "-Xlog:cds+dynamic=off", "-XX:ArchiveClassesAtExit=" + archive));
+            command.addAll(List.of("-cp", classPath, TestNode.SERVER));
+            command.addAll(List.of(
+                    "--node=" + NODE,
+                    "--data=" + folder.resolve(NODE),
+                    "--listen=" + endpoint,
+                    "--cluster=class-archive",
+                    "--preset=local",
+                    "--advertise=127.0.0.1",
+                    "--peers=" + NODE + "=" + endpoint));
+            Process node = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(folder.resolve(NODE + ".log").toFile())
+                    .start();
+            try {
+                sendRequests(endpoint);
+                node.destroy();
+                node.waitFor();
+            } finally {
+                node.destroyForcibly();
             }
-            sendRequests(endpoints, folder);
-            Process trained = nodes.get(0);
-            trained.destroy();
-            trained.waitFor();
-        } finally {
-            nodes.forEach(Process::destroyForcibly);
         }
         LOG.info("classes of a node archived in {} ms", (System.nanoTime() - start) / 1_000_000);
     }
 
-    private static List<String> arguments(Path folder, List<String> endpoints, int index) {
-        String peers = IntStream.range(0, NODES)
-                .mapToObj(peer -> name(peer) + "=" + endpoints.get(peer))
-                .collect(Collectors.joining(","));
-        return List.of(
-                "--node=" + name(index),
-                "--data=" + folder.resolve(name(index)),
-                "--listen=" + endpoints.get(index),
-                "--cluster=class-archive",
-                "--election.timeout=" + ELECTION_TIMEOUT,
-                "--advertise=127.0.0.1",
-                "--peers=" + peers);
-    }
-
-    private static String name(int index) {
-        return "n" + (index + 1);
-    }
-
-    private static void sendRequests(List<String> endpoints, Path folder) {
+    private static void sendRequests(String endpoint) {
         try (MusterClient client = MusterClient.builder()
-                .endpoints(endpoints.toArray(String[]::new))
+                .endpoints(endpoint)
                 .requestTimeout(TRAINING_TIMEOUT)
                 .connect()) {
-            for (int leader = NODES; leader > 0; leader--) {
-                String name = name(leader - 1);
-                await(name + " leads, see " + folder)
-                        .atMost(TRAINING_TIMEOUT)
-                        .ignoreExceptions()
-                        .until(() -> {
-                            client.cluster().transferLeadership(name);
-                            return true;
-                        });
-                for (int i = 0; i < 20; i++) {
-                    client.write(Change.register(
-                            ServiceInstance.of("trained", name + "-" + i).endpoint("grpc", "h", 1)));
-                }
-                client.lookup(LookupQuery.of("trained"));
-            }
+            client.write(Change.register(ServiceInstance.of("trained", "a").endpoint("grpc", "h", 1)));
+            client.lookup(LookupQuery.of("trained"));
+            client.cluster().status();
         }
     }
 

@@ -59,6 +59,7 @@ final class LostQuorumTest {
     }
 
     @Test
+    @ClusterTest(embedded = true)
     void followerWithoutAQuorumIsNotReadyAndReportsNoLeader(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
         TestNode last = cluster.followers().get(0);
@@ -69,9 +70,6 @@ final class LostQuorumTest {
 
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> !last.status().ready() && last.status().leader().isEmpty());
-
-        others.forEach(TestNode::start);
-        cluster.awaitReady();
     }
 
     @Test

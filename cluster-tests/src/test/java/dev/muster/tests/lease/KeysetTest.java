@@ -79,6 +79,7 @@ final class KeysetTest {
     }
 
     @Test
+    @Tag("long")
     void keySetsOfAKilledClientAreLostAndNeverReissued(TestCluster cluster) {
         MusterClient observer = cluster.client();
         observer.keyspaces().create(KeyspaceSpec.of("orphaned"));

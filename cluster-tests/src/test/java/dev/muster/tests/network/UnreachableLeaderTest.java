@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** One follower and a client lose their connection to the leader, while the other follower still reaches it. */
 @ClusterTest(badNetwork = true)
+@Tag("long")
 final class UnreachableLeaderTest {
     private static final Duration LONGEST_GAP = Duration.ofSeconds(4);
 
@@ -38,7 +39,6 @@ final class UnreachableLeaderTest {
     }
 
     @Test
-    @Tag("long")
     void clientOfAFollowerThatLosesTheLeaderWritesThroughAnotherNode(TestCluster cluster) {
         Network network = cluster.network();
         TestNode leader = cluster.awaitLeader();

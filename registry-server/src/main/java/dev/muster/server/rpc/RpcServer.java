@@ -118,6 +118,7 @@ public final class RpcServer implements AutoCloseable {
     private final MethodRegistry methods = new MethodRegistry();
     private final LocalCalls localCalls;
     private final LocalReads localReads;
+    private final BoundedServerChannel listening;
     private final Server server;
 
     /** The services that have to end their calls when the node stops. */
@@ -153,7 +154,9 @@ public final class RpcServer implements AutoCloseable {
         CertificateRule certificates = new CertificateRule(tls, authenticator);
         this.localCalls = LocalCalls.start(methods, certificates, tracer);
         this.localReads = new LocalReads(node.info().node(), authenticator, certificates, rates, dryRun);
-        this.server = build(config);
+        this.listening = new BoundedServerChannel(
+                () -> Math.min(config.maxConnections(), FileDescriptors.CLIENT_PORT.maxConnections()));
+        this.server = build(config.address());
     }
 
     /**
@@ -322,8 +325,13 @@ public final class RpcServer implements AutoCloseable {
         services.forEach(this::close);
     }
 
-    /** Closes all connections without a notice to their clients. Only {@link #close} may follow. */
+    /** Closes the port and all connections without a notice to the clients. Only {@link #close} may follow. */
     public void dropConnections() {
+        listening.close().awaitUninterruptibly();
+        // A thread closes only those connections at its end that it has registered before.
+        for (EventExecutor thread : connections) {
+            thread.submit(() -> {}).awaitUninterruptibly();
+        }
         connections.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 
@@ -367,14 +375,13 @@ public final class RpcServer implements AutoCloseable {
         return executor;
     }
 
-    private Server build(RpcConfig config) {
+    private Server build(InetSocketAddress address) {
         methods.add(healthReporter.service());
         methods.add(ProtoReflectionServiceV1.newInstance());
         methods.add(reflectionForOlderTools());
         methods.add(new PeerService(node.peers(), null, unary), tls.nodesOnly(), callers);
-        return NettyServerBuilder.forAddress(config.address(), tls.clientPort())
-                .channelFactory(() -> new BoundedServerChannel(
-                        () -> Math.min(config.maxConnections(), FileDescriptors.CLIENT_PORT.maxConnections())))
+        return NettyServerBuilder.forAddress(address, tls.clientPort())
+                .channelFactory(() -> listening)
                 .bossEventLoopGroup(acceptor)
                 .workerEventLoopGroup(connections)
                 .directExecutor()
