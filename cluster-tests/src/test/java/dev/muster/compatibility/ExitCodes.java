@@ -8,17 +8,17 @@ import java.util.TreeSet;
 
 /** Lists the exit codes of each program: the number and the name of its meaning. */
 final class ExitCodes {
-    private static final Map<String, String> PROGRAMS = Map.of(
-            "muster", "dev.muster.cli.ExitCode",
-            "muster server", "dev.muster.server.config.ExitCode",
-            "muster keeper run", "dev.muster.keeper.ExitCode");
+    private static final Map<String, Class<?>> PROGRAMS = Map.of(
+            "muster", Reflection.movedType("dev.muster.cli.context.ExitCode", "dev.muster.cli.ExitCode"),
+            "muster server", Reflection.type("dev.muster.server.config.ExitCode"),
+            "muster keeper run", Reflection.type("dev.muster.keeper.ExitCode"));
 
     private ExitCodes() {}
 
     static Set<String> names() {
         Set<String> names = new TreeSet<>();
         PROGRAMS.forEach((program, type) -> {
-            for (Object code : Reflection.type(type).getEnumConstants()) {
+            for (Object code : type.getEnumConstants()) {
                 names.add(program + ": " + number(code) + " " + code);
             }
         });

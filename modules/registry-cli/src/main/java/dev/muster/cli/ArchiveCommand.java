@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 

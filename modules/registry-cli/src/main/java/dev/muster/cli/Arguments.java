@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
 import dev.muster.config.FileProblem;
 import java.io.File;
 import java.io.IOException;

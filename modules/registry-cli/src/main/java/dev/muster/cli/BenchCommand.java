@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.load.ClosedLoop;
 import dev.muster.cli.output.Durations;
 import dev.muster.cli.output.LoadView;

@@ -1,6 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.access.AccessCommand;
+import dev.muster.cli.access.TlsCommand;
+import dev.muster.cli.backup.BackupCommand;
+import dev.muster.cli.cluster.HashCommand;
+import dev.muster.cli.cluster.LeaderCommand;
+import dev.muster.cli.cluster.MembersCommand;
+import dev.muster.cli.cluster.SnapshotCommand;
+import dev.muster.cli.cluster.StatusCommand;
+import dev.muster.cli.cluster.UpgradeCommand;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.diagnosis.DebugCommand;
+import dev.muster.cli.diagnosis.DoctorCommand;
+import dev.muster.cli.diagnosis.VersionCommand;
+import dev.muster.cli.drill.DrillCommand;
+import dev.muster.cli.events.EventsCommand;
+import dev.muster.cli.events.FailoversCommand;
+import dev.muster.cli.keeper.KeeperCommand;
+import dev.muster.cli.services.ExplainCommand;
+import dev.muster.cli.services.ServicesCommand;
+import dev.muster.cli.standby.StandbyCommand;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;

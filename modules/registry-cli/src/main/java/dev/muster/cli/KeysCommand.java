@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.context.SinceArgument;
 import dev.muster.cli.output.KeySetView;
 import dev.muster.cli.output.KeyspaceView;
 import dev.muster.cli.output.LedgerView;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.LockView;
 import dev.muster.cli.output.Output;
 import dev.muster.client.LockHolder;

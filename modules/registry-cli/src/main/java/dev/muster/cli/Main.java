@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.Connector;
+import dev.muster.cli.context.Settings;
+import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Console;
 import dev.muster.client.MusterClient;
 import java.io.FileDescriptor;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.GlobalOptions;
+import dev.muster.cli.diagnosis.VersionCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Connector;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.Converters;
+import dev.muster.cli.context.ErrorMapper;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Console;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.process.ExternalProgram;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

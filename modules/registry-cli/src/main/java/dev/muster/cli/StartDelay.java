@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.GlobalOptions;
 import dev.muster.cli.output.Durations;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,6 +3,10 @@ package dev.muster.cli;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.context.Settings;
 import dev.muster.config.HostPort;
 import dev.muster.tls.TlsFiles;
 import java.net.Inet4Address;

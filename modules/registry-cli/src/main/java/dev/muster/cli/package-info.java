@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The {@code muster} commands. Each command has its own class; {@link dev.muster.cli.Program} parses the command line
- * and maps errors to exit codes. Start here: {@link dev.muster.cli.Program}.
+ * The program {@code muster}, and the commands that need only one class. The other commands have packages by concept, and all
+ * share {@link dev.muster.cli.context}. {@link dev.muster.cli.Program} parses the command line and maps errors to exit codes. Start here: {@link dev.muster.cli.Program}.
  */
 @NullMarked
 package dev.muster.cli;

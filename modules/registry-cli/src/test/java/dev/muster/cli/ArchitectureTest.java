@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -40,11 +42,20 @@ final class ArchitectureTest {
             .that()
             .resideInAPackage("dev.muster.cli.output..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("picocli..", "dev.muster.cli");
+            .dependOnClassesThat(resideInAPackage("picocli..")
+                    .or(resideInAPackage("dev.muster.cli..")
+                            .and(not(resideInAnyPackage("..cli.output", "..cli.load")))));
 
     @ArchTest
-    static final ArchRule onlyMainIsPublicBesideTheOutput = classes()
+    static final ArchRule whatCommandsShareKnowsNoCommand = noClasses()
+            .that()
+            .resideInAnyPackage("dev.muster.cli.context", "dev.muster.cli.process")
+            .should()
+            .dependOnClassesThat(resideInAPackage("dev.muster.cli..")
+                    .and(not(resideInAnyPackage("..cli.context", "..cli.process", "..cli.output"))));
+
+    @ArchTest
+    static final ArchRule onlyMainIsPublicAtTheTop = classes()
             .that()
             .resideInAPackage("dev.muster.cli")
             .and()

@@ -4,6 +4,7 @@ package dev.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.Shell.Run;
+import dev.muster.cli.context.ExitCode;
 import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.LookupQuery;

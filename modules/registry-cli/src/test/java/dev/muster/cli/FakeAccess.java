@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Principals in memory. All tokens are the same. */
-final class FakeAccess implements AccessAdmin {
-    static final String TOKEN = "a-token";
+public final class FakeAccess implements AccessAdmin {
+    public static final String TOKEN = "a-token";
 
-    boolean open;
-    final List<AccessRole> roles = new ArrayList<>();
-    final List<Principal> principals = new ArrayList<>();
+    public boolean open;
+    public final List<AccessRole> roles = new ArrayList<>();
+    public final List<Principal> principals = new ArrayList<>();
     /** The principals for which a token was created. */
-    final List<String> tokens = new ArrayList<>();
+    public final List<String> tokens = new ArrayList<>();
 
     @Override
     public AccessList list() {

@@ -23,64 +23,65 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The nodes of {@link FakeMuster}. They return the answers that a test sets. Not thread-safe. */
-final class FakeCluster implements ClusterAdmin {
-    static final Position POSITION = new Position(0xfeed_beefL, 1, 812);
+public final class FakeCluster implements ClusterAdmin {
+    public static final Position POSITION = new Position(0xfeed_beefL, 1, 812);
 
-    final List<NodeAnswer<NodeStatus>> status = new ArrayList<>();
+    public final List<NodeAnswer<NodeStatus>> status = new ArrayList<>();
     /** Further nodes that answer, but are not among the endpoints of the command. */
-    final List<NodeAnswer<NodeStatus>> elsewhere = new ArrayList<>();
+    public final List<NodeAnswer<NodeStatus>> elsewhere = new ArrayList<>();
 
-    final List<Member> members = new ArrayList<>();
-    final Map<String, NodeAnswer<TakenSnapshot>> snapshots = new HashMap<>();
+    public final List<Member> members = new ArrayList<>();
+    public final Map<String, NodeAnswer<TakenSnapshot>> snapshots = new HashMap<>();
     /** The answers of successive calls. The last one is repeated. */
-    final Deque<List<NodeAnswer<StateHash>>> hashes = new ArrayDeque<>();
+    public final Deque<List<NodeAnswer<StateHash>>> hashes = new ArrayDeque<>();
 
-    final List<String> transfers = new ArrayList<>();
+    public final List<String> transfers = new ArrayList<>();
     /** The answers of the next calls that add a member. */
-    final Deque<JoinStep> steps = new ArrayDeque<>();
+    public final Deque<JoinStep> steps = new ArrayDeque<>();
     /** How many of these calls get no answer first. */
-    int lostAnswers;
+    public int lostAnswers;
     /** How often a single node was asked for its status. */
-    int statusQueries;
+    public int statusQueries;
 
-    static NodeAnswer<NodeStatus> leader(String node, int port) {
+    public static NodeAnswer<NodeStatus> leader(String node, int port) {
         return NodeAnswer.of(address(port), status(node, NodeRole.LEADER, "a", true));
     }
 
-    static NodeAnswer<NodeStatus> follower(String node, int port) {
+    public static NodeAnswer<NodeStatus> follower(String node, int port) {
         return NodeAnswer.of(address(port), status(node, NodeRole.FOLLOWER, "a", true));
     }
 
-    static NodeAnswer<NodeStatus> supporting(String node, int port, int active, int supported) {
+    public static NodeAnswer<NodeStatus> supporting(String node, int port, int active, int supported) {
         return NodeAnswer.of(address(port), status("c-1", node, NodeRole.FOLLOWER, "a", true, "", active, supported));
     }
 
-    static <T> NodeAnswer<T> down(int port) {
+    public static <T> NodeAnswer<T> down(int port) {
         return NodeAnswer.failed(address(port), unavailable("connection refused"));
     }
 
-    static MusterException unavailable(String detail) {
+    public static MusterException unavailable(String detail) {
         return new MusterException(MusterException.Reason.UNAVAILABLE, MusterException.Fate.NOT_APPLIED, detail);
     }
 
-    static String address(int port) {
+    public static String address(int port) {
         return "127.0.0.1:" + port;
     }
 
-    static NodeStatus status(String node, NodeRole role, String leader, boolean ready) {
+    public static NodeStatus status(String node, NodeRole role, String leader, boolean ready) {
         return status("c-1", node, role, leader, ready);
     }
 
-    static NodeStatus status(String cluster, String node, NodeRole role, String leader, boolean ready) {
+    public static NodeStatus status(String cluster, String node, NodeRole role, String leader, boolean ready) {
         return status(cluster, node, role, leader, ready, "");
     }
 
-    static NodeStatus status(String cluster, String node, NodeRole role, String leader, boolean ready, String grey) {
+    public static NodeStatus status(
+            String cluster, String node, NodeRole role, String leader, boolean ready, String grey) {
         return status(cluster, node, role, leader, ready, grey, 1, 1);
     }
 
     /** A node that also reports the fields that release 0.1.0 does not have. */
-    static NodeAnswer<NodeStatus> telling(
+    public static NodeAnswer<NodeStatus> telling(
             String node, int port, String notReady, List<UnreachablePort> ports, List<String> warnings) {
         List<Member> members = List.of(member("a", 7440), member("b", 7450), member("c", 7460));
         NodeRole role = node.equals("a") ? NodeRole.LEADER : NodeRole.FOLLOWER;
@@ -90,7 +91,7 @@ final class FakeCluster implements ClusterAdmin {
     }
 
     /** Returns the same answer of a node that runs another release and supports another feature level. */
-    static NodeAnswer<NodeStatus> upgraded(NodeAnswer<NodeStatus> node, String version, int supported) {
+    public static NodeAnswer<NodeStatus> upgraded(NodeAnswer<NodeStatus> node, String version, int supported) {
         NodeStatus status = node.answer().orElseThrow();
         return NodeAnswer.of(
                 node.endpoint(),
@@ -187,7 +188,7 @@ final class FakeCluster implements ClusterAdmin {
                 members);
     }
 
-    static NodeAnswer<StateHash> hash(String node, int port, long revision, long hash) {
+    public static NodeAnswer<StateHash> hash(String node, int port, long revision, long hash) {
         Position position = new Position(POSITION.epochId(), POSITION.epochOrdinal(), revision);
         return NodeAnswer.of(address(port), new StateHash(node, position, hash));
     }

@@ -23,26 +23,26 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** An event log with the events that a test adds. Records all queries. */
-final class FakeEvents implements EventLog {
-    final List<RegistryEvent> all = new ArrayList<>();
+public final class FakeEvents implements EventLog {
+    public final List<RegistryEvent> all = new ArrayList<>();
     /** The kind and the text of each event that was appended as part of a pair. */
-    final List<String> pairEvents = new ArrayList<>();
+    public final List<String> pairEvents = new ArrayList<>();
     /** The actor of the next events. */
-    String actor = "n1";
+    public String actor = "n1";
 
     private final Map<String, Long> incarnations = new HashMap<>();
-    final List<EventQuery> queries = new ArrayList<>();
-    final CompletableFuture<Consumer<RegistryEvent>> listener = new CompletableFuture<>();
-    final CompletableFuture<Void> ended = new CompletableFuture<>();
-    volatile boolean closed;
+    public final List<EventQuery> queries = new ArrayList<>();
+    public final CompletableFuture<Consumer<RegistryEvent>> listener = new CompletableFuture<>();
+    public final CompletableFuture<Void> ended = new CompletableFuture<>();
+    public volatile boolean closed;
 
     /** Adds an event outside any session. Each event has its own revision, one second after the previous one. */
-    RegistryEvent add(EventType type, String id, InstanceStatus status, long lease, String cause) {
+    public RegistryEvent add(EventType type, String id, InstanceStatus status, long lease, String cause) {
         return add(type, id, status, lease, 0, cause);
     }
 
     /** Adds an event of a session. */
-    RegistryEvent add(EventType type, String id, InstanceStatus status, long lease, long session, String cause) {
+    public RegistryEvent add(EventType type, String id, InstanceStatus status, long lease, long session, String cause) {
         long sequence = all.size() + 1L;
         if (type == EventType.INSTANCE_REGISTERED || type == EventType.INSTANCE_REPLACED) {
             incarnations.merge(id, sequence, (before, now) -> now);

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Keyspaces with the content that a test sets. The first issued number is 7. */
-final class FakeKeyspaces implements Keyspaces {
+public final class FakeKeyspaces implements Keyspaces {
     final List<KeyspaceInfo> infos = new ArrayList<>();
     final List<LedgerRange> ranges = new ArrayList<>();
     final List<Object> requests = Collections.synchronizedList(new ArrayList<>());
     /** The difference between the first numbers of successive key sets. */
-    int step;
+    public int step;
 
     private long first = 7;
 

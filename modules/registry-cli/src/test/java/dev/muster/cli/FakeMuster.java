@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.Settings;
 import dev.muster.client.AccessAdmin;
 import dev.muster.client.Backups;
 import dev.muster.client.Change;
@@ -33,45 +34,42 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A client with the answers that a test sets. Records all requests. Supports one command at a time. */
-final class FakeMuster implements MusterClient {
-    final FakeCluster cluster = new FakeCluster();
-    final FakeAccess access = new FakeAccess();
-    final FakeKeyspaces keyspaces = new FakeKeyspaces();
-    final FakeEvents events = new FakeEvents();
-    final FakeView view = new FakeView();
-    final CompletableFuture<FakeRegistration> registration = new CompletableFuture<>();
-    final List<ServiceSummary> services = new ArrayList<>();
-    final List<Object> asked = Collections.synchronizedList(new ArrayList<>());
-    volatile LookupResult lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, List.of(), false, 0, 0);
+public final class FakeMuster implements MusterClient {
+    public final FakeCluster cluster = new FakeCluster();
+    public final FakeAccess access = new FakeAccess();
+    public final FakeKeyspaces keyspaces = new FakeKeyspaces();
+    public final FakeEvents events = new FakeEvents();
+    public final FakeView view = new FakeView();
+    public final CompletableFuture<FakeRegistration> registration = new CompletableFuture<>();
+    public final List<ServiceSummary> services = new ArrayList<>();
+    public final List<Object> asked = Collections.synchronizedList(new ArrayList<>());
+    public volatile LookupResult lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, List.of(), false, 0, 0);
 
     /** Runs in a followed backup, between its last piece and the failure of the node. */
-    Runnable whileSilent = () -> {};
+    public Runnable whileSilent = () -> {};
 
     /** The explanations of the node; null if it runs an older release. */
-    @Nullable
-    Explanations explanations;
+    public @Nullable Explanations explanations;
 
     /** Whether a lookup returns the instances that were registered, instead of {@link #lookup}. */
-    boolean listsWhatWasRegistered;
+    public boolean listsWhatWasRegistered;
 
     /** A backup is complete when this is. */
-    volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
+    public volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
 
-    final List<byte[]> pieces = new ArrayList<>();
-    volatile byte[] backup = {};
+    public final List<byte[]> pieces = new ArrayList<>();
+    public volatile byte[] backup = {};
 
-    volatile @Nullable RuntimeException refusal;
+    public volatile @Nullable RuntimeException refusal;
 
-    @Nullable
-    Settings settings;
+    public @Nullable Settings settings;
 
-    @Nullable
-    Duration sessionTtl;
+    public @Nullable Duration sessionTtl;
 
-    boolean closed;
+    public boolean closed;
 
     /** Connects a command to this client. */
-    MusterClient connect(Settings withSettings, Duration withTtl) {
+    public MusterClient connect(Settings withSettings, Duration withTtl) {
         settings = withSettings;
         sessionTtl = withTtl;
         return this;
@@ -246,7 +244,7 @@ final class FakeMuster implements MusterClient {
     }
 
     /** Creates an error for a request that was not executed. */
-    static MusterException refused(MusterException.Reason reason, String detail) {
+    public static MusterException refused(MusterException.Reason reason, String detail) {
         return new MusterException(reason, MusterException.Fate.NOT_APPLIED, detail);
     }
 }

@@ -13,11 +13,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** A registration whose state a test sets. Thread-safe. */
-final class FakeRegistration implements Registration {
-    final CompletableFuture<Consumer<State>> listener = new CompletableFuture<>();
-    final List<InstanceUpdate> updates = new CopyOnWriteArrayList<>();
-    volatile boolean closed;
-    volatile Runnable whileClosing = () -> {};
+public final class FakeRegistration implements Registration {
+    public final CompletableFuture<Consumer<State>> listener = new CompletableFuture<>();
+    public final List<InstanceUpdate> updates = new CopyOnWriteArrayList<>();
+    public volatile boolean closed;
+    public volatile Runnable whileClosing = () -> {};
 
     private final ServiceInstance instance;
     private volatile State state = State.REGISTERED;
@@ -27,7 +27,7 @@ final class FakeRegistration implements Registration {
     }
 
     /** Sets the state and notifies the listener. */
-    void become(State next) {
+    public void become(State next) {
         state = next;
         listener.join().accept(next);
     }

@@ -15,13 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** A view whose list a test sets. The listener runs on the thread of the test. Thread-safe. */
-final class FakeView implements ServiceView {
-    final CompletableFuture<Consumer<ServiceSnapshot>> listener = new CompletableFuture<>();
-    volatile ServiceSnapshot snapshot = list(0);
-    volatile Duration age = Duration.ZERO;
-    volatile boolean closed;
+public final class FakeView implements ServiceView {
+    public final CompletableFuture<Consumer<ServiceSnapshot>> listener = new CompletableFuture<>();
+    public volatile ServiceSnapshot snapshot = list(0);
+    public volatile Duration age = Duration.ZERO;
+    public volatile boolean closed;
 
-    static ServiceSnapshot list(long revision, ServiceInstance... instances) {
+    public static ServiceSnapshot list(long revision, ServiceInstance... instances) {
         List<ServiceInstance> all = Arrays.asList(instances);
         return new ServiceSnapshot(
                 "default",
@@ -34,7 +34,7 @@ final class FakeView implements ServiceView {
     }
 
     /** Sets the list and notifies the listener. */
-    synchronized void show(ServiceSnapshot next) {
+    public synchronized void show(ServiceSnapshot next) {
         snapshot = next;
         if (listener.isDone()) {
             listener.join().accept(next);

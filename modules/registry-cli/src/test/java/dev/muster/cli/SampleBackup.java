@@ -19,16 +19,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** A backup of a registry without instances. */
-final class SampleBackup {
+public final class SampleBackup {
     private SampleBackup() {}
 
     /** Returns a backup of the cluster of {@link FakeCluster}. */
-    static byte[] bytes() throws IOException {
+    public static byte[] bytes() throws IOException {
         return bytes(FakeCluster.POSITION.epochId());
     }
 
     /** Writes the folder of {@code muster backup follow} for a cluster whose members have these client addresses. */
-    static void follow(Path folder, String... members) throws IOException {
+    public static void follow(Path folder, String... members) throws IOException {
         Shell shell = new Shell();
         shell.muster.pieces.add(FollowBackupResponse.newBuilder()
                 .setBaseBegins(true)
@@ -43,7 +43,7 @@ final class SampleBackup {
         assertThat(shell.run("backup", "follow", folder.toString()).exitCode()).isZero();
     }
 
-    static byte[] bytes(long epochId) throws IOException {
+    public static byte[] bytes(long epochId) throws IOException {
         Command first = Command.newBuilder()
                 .setStamp(Stamp.newBuilder().setTerm(1).setNode("a").setTimeMillis(1_700_000_000_000L))
                 .setTermStarted(TermStarted.newBuilder()

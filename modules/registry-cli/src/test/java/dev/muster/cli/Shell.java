@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.Connector;
+import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Console;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -12,29 +14,34 @@ import java.util.concurrent.atomic.AtomicLong;
  * Runs commands for a test, with a fake client and its own environment variables, and captures the output. Not
  * thread-safe.
  */
-final class Shell {
-    final FakeMuster muster = new FakeMuster();
+public final class Shell {
+    public final FakeMuster muster = new FakeMuster();
     /** Names a configuration file that does not exist, so that the test does not depend on a node on this host. */
-    final Map<String, String> environment = new HashMap<>(Map.of("MUSTER_CONFIG", "none.yaml"));
+    public final Map<String, String> environment = new HashMap<>(Map.of("MUSTER_CONFIG", "none.yaml"));
 
     /** Creates the clients of the commands. */
-    Connector connector = muster::connect;
+    public Connector connector = muster::connect;
 
-    final StopSignal stop = new StopSignal();
+    public final StopSignal stop = new StopSignal();
 
     /** How far the clock of the commands is ahead. */
-    final AtomicLong skippedNanos = new AtomicLong();
+    public final AtomicLong skippedNanos = new AtomicLong();
 
-    final StringWriter data = new StringWriter();
-    final StringWriter talk = new StringWriter();
+    public final StringWriter data = new StringWriter();
+    public final StringWriter talk = new StringWriter();
+
+    /** Runs a command that prints to this console, and returns its exit code. */
+    public int run(Console console, String... arguments) {
+        return new Program(environment, console, connector, stop, () -> System.nanoTime() + skippedNanos.get())
+                .run(arguments);
+    }
 
     /** Runs a command to its end. */
-    Run run(String... arguments) {
+    public Run run(String... arguments) {
         data.getBuffer().setLength(0);
         talk.getBuffer().setLength(0);
         Console console = new Console(new PrintWriter(data), new PrintWriter(talk));
-        int exitCode = new Program(environment, console, connector, stop, () -> System.nanoTime() + skippedNanos.get())
-                .run(arguments);
+        int exitCode = run(console, arguments);
         return new Run(exitCode, data.toString(), talk.toString());
     }
 
@@ -45,5 +52,5 @@ final class Shell {
      * @param data the text on standard output
      * @param talk the text on standard error
      */
-    record Run(int exitCode, String data, String talk) {}
+    public record Run(int exitCode, String data, String talk) {}
 }

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.access;
+
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.client.AccessAdmin;
+import dev.muster.config.FileProblem;
+import dev.muster.files.DurableFile;
+import dev.muster.files.OutputDraft;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Creates tokens in files that only their owner can read. Stateless. */
+public final class TokenWriter {
+    private static final DateTimeFormatter TIMESTAMP =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private TokenWriter() {}
+
+    /** Returns the default name of a token that is created now. */
+    public static String name(Instant now) {
+        return TIMESTAMP.format(now);
+    }
+
+    /** Creates a token for the principal in a new file, or writes it into a pipe. */
+    public static void create(AccessAdmin access, String principal, String name, Optional<Instant> expires, Path file) {
+        try (OutputDraft draft = createPrivateFile(file)) {
+            store(draft, access.createToken(principal, name, expires));
+        } catch (IOException e) {
+            throw new UncheckedIOException(FileProblem.text(e), e);
+        }
+    }
+
+    /** Starts with the file, so that no token is created that cannot be stored. */
+    private static OutputDraft createPrivateFile(Path file) {
+        try {
+            if (OutputDraft.exists(file)) {
+                throw new FileAlreadyExistsException(file.toString());
+            }
+            return OutputDraft.create(file, DurableFile.OWNER_ONLY);
+        } catch (IOException e) {
+            throw new CliException(ExitCode.INVALID, "--out: " + FileProblem.text(e), e);
+        }
+    }
+
+    private static void store(OutputDraft draft, String token) {
+        try {
+            draft.out().write((token + "\n").getBytes(StandardCharsets.US_ASCII));
+            draft.commit();
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.ERROR, "the token was created, but could not be written: " + FileProblem.text(e), e);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import dev.muster.cli.access.TokenWriter;
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.client.AccessAdmin;
+import dev.muster.client.AccessList;
+import dev.muster.client.Permission;
+import dev.muster.client.Principal;
+import dev.muster.config.FileProblem;
+import dev.muster.tls.CertificateNames;
+import dev.muster.tls.PemFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The credentials of regular backups, which must not permit what an operator may do. Stateless. */
+final class BackupCredentials {
+    private static final String NAME = "backup";
+
+    private BackupCredentials() {}
+
+    /**
+     * Creates the principal {@code backup}, with the built-in role of that name, if it is missing, and a token for it. Fails if
+     * the principal exists with other roles, because the token would have them too.
+     */
+    static void create(AccessAdmin access, Instant now, Path token) {
+        List<String> roles = List.of(NAME);
+        access.list().principals().stream()
+                .filter(principal -> principal.name().equals(NAME))
+                .findFirst()
+                .ifPresentOrElse(
+                        existing -> checkRoles(existing.roles(), roles), () -> access.setPrincipal(NAME, roles));
+        TokenWriter.create(access, NAME, TokenWriter.name(now), Optional.empty(), token);
+    }
+
+    /**
+     * Refuses the certificate of an operator. Nodes identify the unit by its token, but whoever can read its private key could
+     * call them without the token.
+     */
+    static void checkCertificate(AccessList access, Path certificate) {
+        for (Principal principal : access.principals()) {
+            boolean isOperator = access.roles().stream()
+                    .filter(role -> principal.roles().contains(role.name()))
+                    .flatMap(role -> role.rules().stream())
+                    .anyMatch(rule -> rule.permissions().contains(Permission.OPERATE));
+            if (isOperator && identifies(certificate, principal)) {
+                throw new CliException(
+                        ExitCode.REFUSED,
+                        certificate + ": identifies principal " + principal.name() + ", who may change the cluster, and"
+                                + " the manifest would contain it (expected: a certificate without the permission"
+                                + " 'operate', such as that of the keeper or a new one from 'muster tls add backup');"
+                                + " use that one with --cert and --key, and the token of an operator with --token-file");
+            }
+        }
+    }
+
+    private static boolean identifies(Path certificate, Principal principal) {
+        return principal.credentials().stream()
+                .flatMap(credential -> credential.certificate().stream())
+                .anyMatch(name -> name.equals(commonName(certificate)));
+    }
+
+    private static String commonName(Path certificate) {
+        try {
+            return CertificateNames.common(PemFile.readCertificates(certificate).get(0));
+        } catch (IOException e) {
+            throw new UncheckedIOException(FileProblem.text(e), e);
+        }
+    }
+
+    private static void checkRoles(List<String> actual, List<String> expected) {
+        if (!actual.equals(expected)) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "principal " + NAME + ": its roles are [" + String.join(", ", actual) + "] (expected: only " + NAME
+                            + ", because the token should allow nothing else); 'muster access grant " + NAME + " "
+                            + NAME
+                            + "' replaces them");
+        }
+    }
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import com.google.gson.JsonObject;
+import dev.muster.backup.BackupFolder;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.Deadline;
+import dev.muster.cli.context.StopSignal;
+import dev.muster.cli.output.Columns;
+import dev.muster.cli.output.JsonFields;
+import dev.muster.cli.output.Output;
+import dev.muster.client.Backups;
+import dev.muster.client.MusterException;
+import dev.muster.client.Position;
+import dev.muster.config.FileProblem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Receives a followed backup and writes it to a folder. Prints the progress about once per second and reports it to the
+ * {@link BackupRegistration} and the {@link ContactRecorder}. One thread receives, and another one may stop it.
+ */
+final class BackupFolderWriter implements Backups.Follower {
+    private static final Duration PRINT_INTERVAL = Duration.ofSeconds(1);
+    private static final Columns<Lag> COLUMNS = Columns.<Lag>none()
+            .number("REVISION", lag -> Long.toUnsignedString(lag.durable()))
+            .number("BEHIND", lag -> Long.toString(lag.behind()));
+
+    /**
+     * The progress of the folder.
+     *
+     * @param durable the newest durable revision in the folder
+     * @param behind the number of revisions that the folder was behind the node when the node sent the last frame
+     */
+    private record Lag(long durable, long behind) {
+        JsonObject json() {
+            return new JsonFields()
+                    .number("revision", durable)
+                    .number("behind", behind)
+                    .toObject();
+        }
+    }
+
+    private final Context context;
+    private final BackupFolder folder;
+    private final BackupRegistration registration;
+    private final ContactRecorder contacts;
+    private final Output.Feed<Lag> feed;
+    private Lag printed = new Lag(-1, 0);
+    private Deadline nextPrint;
+    private boolean stopped;
+
+    BackupFolderWriter(
+            Context context, BackupFolder folder, BackupRegistration registration, ContactRecorder contacts) {
+        this.context = context;
+        this.folder = folder;
+        this.registration = registration;
+        this.contacts = contacts;
+        this.feed = context.output().feed(COLUMNS, Lag::json);
+        this.nextPrint = context.deadline(Duration.ZERO);
+    }
+
+    /**
+     * Follows the cluster until the user stops the command. Another thread receives the backup, so that the stop does
+     * not wait for a silent node. Nothing is written after this method has returned.
+     */
+    void follow(Backups backups) {
+        byte[] token = folder.resumeToken();
+        CompletableFuture<Void> received = CompletableFuture.runAsync(() -> backups.follow(token, this), task -> {
+            Thread thread = new Thread(task, "backup-follow");
+            thread.setDaemon(true);
+            thread.start();
+        });
+        try {
+            context.stop().await(received, StopSignal.UNLIMITED);
+        } finally {
+            stop();
+        }
+    }
+
+    private synchronized void stop() {
+        stopped = true;
+    }
+
+    @Override
+    public boolean frame(Position position, byte[] piece) {
+        contacts.updateEndpoints();
+        return write(position, piece);
+    }
+
+    private synchronized boolean write(Position position, byte[] piece) {
+        if (stopped) {
+            return false;
+        }
+        try {
+            folder.append(piece);
+            contacts.record(position.revision());
+        } catch (IOException e) {
+            throw new UncheckedIOException(FileProblem.text(e), e);
+        }
+        Lag lag = new Lag(folder.revision(), Math.max(0, position.revision() - folder.revision()));
+        registration.report(lag.durable(), lag.behind());
+        if (nextPrint.isExpired() && !lag.equals(printed)) {
+            nextPrint = context.deadline(PRINT_INTERVAL);
+            printed = lag;
+            feed.add(List.of(lag));
+        }
+        return true;
+    }
+
+    @Override
+    public synchronized boolean away(MusterException failure) {
+        if (stopped) {
+            return false;
+        }
+        context.output()
+                .talk("stale: revision " + Long.toUnsignedString(folder.revision())
+                        + " is durable, and no node sends newer revisions: " + failure.detail());
+        return true;
+    }
+}

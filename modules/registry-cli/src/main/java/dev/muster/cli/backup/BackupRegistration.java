@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.Deadline;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.InstanceUpdate;
+import dev.muster.client.MusterClient;
+import dev.muster.client.Registration;
+import dev.muster.client.ServiceInstance;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Registers a followed backup as an instance of the service {@code muster/backup}, so that {@code muster status} can
+ * show how far each backup is behind. The instance belongs to the session of this command; if the command is killed,
+ * the instance expires and an event records that. Its status is DOWN while the folder has been behind for longer than
+ * {@link #STALE_AFTER}. Not thread-safe.
+ */
+final class BackupRegistration implements AutoCloseable {
+    /** A backup that has been behind for this long is stale. */
+    static final Duration STALE_AFTER = Duration.ofSeconds(30);
+
+    /** The revision is updated at most once in this time, and only if it changed. */
+    private static final Duration UPDATE_INTERVAL = Duration.ofSeconds(10);
+
+    private final Context context;
+    private final Registration registration;
+    private final Map<String, String> metadata;
+    private InstanceStatus status = InstanceStatus.UP;
+    private long publishedRevision;
+    private Deadline nextUpdate;
+    private Deadline staleDeadline;
+
+    private BackupRegistration(
+            Context context, Registration registration, Map<String, String> metadata, long revision) {
+        this.context = context;
+        this.registration = registration;
+        this.metadata = metadata;
+        this.publishedRevision = revision;
+        this.nextUpdate = context.deadline(UPDATE_INTERVAL);
+        this.staleDeadline = context.deadline(STALE_AFTER);
+    }
+
+    /**
+     * Starts to register the folder and returns at once.
+     *
+     * @param revision the newest durable revision in the folder
+     */
+    static BackupRegistration announce(Context context, MusterClient client, Path folder, long revision) {
+        ServiceInstance instance =
+                BackupInstance.followed(folder).metadata(BackupInstance.REVISION, Long.toUnsignedString(revision));
+        Map<String, String> metadata = new TreeMap<>(instance.metadata());
+        return new BackupRegistration(context, client.announce(instance), metadata, revision);
+    }
+
+    /**
+     * Updates the registration if the status changed or the next update is due.
+     *
+     * @param revision the newest durable revision in the folder
+     * @param behind the number of revisions that the folder is behind the node
+     */
+    void report(long revision, long behind) {
+        if (behind == 0) {
+            staleDeadline = context.deadline(STALE_AFTER);
+        }
+        InstanceStatus now = staleDeadline.isExpired() ? InstanceStatus.DOWN : InstanceStatus.UP;
+        // Each update creates a revision. If nothing else was written, there is nothing to publish.
+        if (now != status || (nextUpdate.isExpired() && revision > publishedRevision + 1)) {
+            status = now;
+            publishedRevision = revision;
+            nextUpdate = context.deadline(UPDATE_INTERVAL);
+            metadata.put(BackupInstance.REVISION, Long.toUnsignedString(revision));
+            var unused =
+                    registration.updateAsync(InstanceUpdate.none().status(now).metadata(metadata));
+        }
+    }
+
+    /** Deregisters the folder. */
+    @Override
+    public void close() {
+        registration.close();
+    }
+}

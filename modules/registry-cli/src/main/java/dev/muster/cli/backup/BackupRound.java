@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import dev.muster.backup.BackupArchive;
+import dev.muster.backup.BackupArchive.Contents;
+import dev.muster.backup.BackupArchive.Entry;
+import dev.muster.backup.BackupArchive.Whole;
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ErrorMapper;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.RegularBackup;
+import dev.muster.client.Change;
+import dev.muster.client.Consistency;
+import dev.muster.client.MusterClient;
+import dev.muster.config.FileProblem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One round of regular backups: saves a backup if one is due, restores it on trial, reads all kept backups, hands the new one
+ * to the program of the user, deletes old ones, and registers the new one as the last good backup. After a failure, the next
+ * round continues where this one has stopped. Only backups of the current epoch of the cluster count. Not thread-safe.
+ */
+final class BackupRound {
+    private final Context context;
+    private final MusterClient client;
+    private final Path folder;
+    private final BackupPlan plan;
+    private final BackupArchive archive;
+    private Optional<Whole> newest = Optional.empty();
+    /** The number of backups of other epochs in the folder. */
+    private int foreign;
+    /** The last backup that this process has saved. */
+    private @Nullable Entry saved;
+    /** The backup that was restored on trial and handed to the program. */
+    private @Nullable Entry completed;
+
+    BackupRound(Context context, MusterClient client, Path folder, BackupPlan plan) {
+        this.context = context;
+        this.client = client;
+        this.folder = folder;
+        this.plan = plan;
+        this.archive = new BackupArchive(folder);
+    }
+
+    /**
+     * The result of a round.
+     *
+     * @param newest the newest good backup, if there is one
+     * @param foreign the number of backups of other epochs in the folder
+     * @param problem why the round failed; empty if it succeeded
+     */
+    record Result(Optional<Whole> newest, int foreign, String problem) {}
+
+    /** Runs the round. Never throws, because the next round may succeed. */
+    Result run(Instant now) {
+        String problem = "";
+        try {
+            runSteps(now);
+        } catch (IOException e) {
+            problem = FileProblem.text(e);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            problem = String.valueOf(ErrorMapper.toCliException(e).getMessage());
+        }
+        return new Result(newest, foreign, problem);
+    }
+
+    private void runSteps(Instant now) throws IOException {
+        long epochId = ClusterEpoch.ask(client);
+        newest = newest.filter(backup -> backup.summary().epochId() == epochId);
+        archive.deleteLeftovers(epochId);
+        Whole current = current(epochId, now);
+        boolean isNew = !current.entry().equals(completed);
+        if (isNew) {
+            archive.tryRestore(current);
+            newest = Optional.of(current);
+        }
+        Contents contents = archive.read();
+        countForeign(contents, current);
+        if (isNew) {
+            // Also if an old backup is damaged, because copies elsewhere are then needed most.
+            plan.program()
+                    .ifPresent(program ->
+                            BackupProgram.run(context, program, current.entry().file(), plan.programTime()));
+            completed = current.entry();
+        }
+        if (!contents.problems().isEmpty()) {
+            throw damage(contents.problems());
+        }
+        // The time of any other backup can come from a wrong clock, so that it is older than those that would be
+        // deleted. If the endpoints lead to two clusters, a backup is saved in each round, and would soon replace all
+        // others.
+        if (current.entry().equals(saved) && current.summary().epochId() == epochId) {
+            archive.keep(plan.keep(), current, contents);
+        }
+        client.writeDirect(Change.register(BackupInstance.last(folder, plan.every(), current)));
+    }
+
+    private void countForeign(Contents contents, Whole own) {
+        int count =
+                contents.whole().size() - contents.of(own.summary().epochId()).size();
+        if (count > 0 && count != foreign) {
+            context.output()
+                    .talk("warning: " + folder + ": " + RegularBackup.foreignText(count)
+                            + "; they are never deleted: see with 'muster backup inspect' whether the cluster has lost its"
+                            + " data, and otherwise move them to another folder");
+        }
+        foreign = count;
+    }
+
+    /** Returns the newest backup of the epoch, which is saved now if there is none or the last one is too old. */
+    private Whole current(long epochId, Instant now) throws IOException {
+        Optional<Whole> last = archive.newestWhole(epochId, now);
+        if (last.isPresent()) {
+            newest = last;
+            if (plan.untilDue(last.get().entry().time(), now).compareTo(Duration.ZERO) > 0) {
+                return last.get();
+            }
+        }
+        Whole added =
+                archive.add(epochId, now, file -> BackupCommand.save(context, client, file, Consistency.LINEARIZABLE));
+        saved = added.entry();
+        BackupCommand.showSaved(context.output(), added.entry().file(), added.summary());
+        return added;
+    }
+
+    private static CliException damage(List<IOException> damaged) {
+        String others = damaged.size() == 1 ? "" : "; " + (damaged.size() - 1) + " more backups are damaged, too";
+        return new CliException(
+                ExitCode.BACKUP,
+                FileProblem.text(damaged.get(0)) + others
+                        + "; no old backup is deleted until you have removed what is damaged",
+                damaged.get(0));
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import dev.muster.client.Consistency;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.NodeStatus;
+
+/** Finds out which epoch a backup would have now. Its random id is new after each founding and each restore. Stateless. */
+final class ClusterEpoch {
+    private ClusterEpoch() {}
+
+    /**
+     * Returns the id of the epoch.
+     *
+     * @throws MusterException if the cluster does not tell it
+     */
+    static long ask(MusterClient client) {
+        try {
+            return client.lookup(LookupQuery.of(BackupInstance.SERVICE)
+                            .namespace(BackupInstance.NAMESPACE)
+                            .consistency(Consistency.LINEARIZABLE))
+                    .position()
+                    .epochId();
+        } catch (MusterException e) {
+            if (e.reason() != MusterException.Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+            // A role may permit backups and no lookups. The status needs no permission, but waits for each endpoint.
+            return client.cluster().status().stream()
+                    .flatMap(node -> node.answer().stream())
+                    .filter(NodeStatus::ready)
+                    .findFirst()
+                    .orElseThrow(() -> e)
+                    .position()
+                    .epochId();
+        }
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import dev.muster.backup.FollowedSite;
+import dev.muster.backup.SiteContact;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.Deadline;
+import dev.muster.client.ClusterAdmin;
+import dev.muster.client.Member;
+import dev.muster.client.MusterException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/**
+ * Stores beside a followed backup when it last heard from the cluster, and who the members were. {@code muster standby promote}
+ * needs this when nobody answers any more. Not thread-safe.
+ */
+final class ContactRecorder {
+    private static final Duration WRITE_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration MEMBERS_INTERVAL = Duration.ofMinutes(1);
+
+    private final Context context;
+    private final ClusterAdmin cluster;
+    private final FollowedSite site;
+    private final boolean tls;
+    private List<String> endpoints;
+    private Deadline nextWrite;
+    private Deadline nextQuery;
+
+    ContactRecorder(Context context, ClusterAdmin cluster, FollowedSite site) throws IOException {
+        this.context = context;
+        this.cluster = cluster;
+        this.site = site;
+        this.tls = context.settings().tls().isPresent();
+        this.endpoints = site.contact().map(SiteContact::endpoints).orElse(List.of());
+        this.nextWrite = context.deadline(Duration.ZERO);
+        this.nextQuery = context.deadline(Duration.ZERO);
+    }
+
+    /** Records that a node has answered with this newest revision; at most once per {@link #WRITE_INTERVAL}. */
+    void record(long revision) throws IOException {
+        if (nextWrite.isExpired()) {
+            nextWrite = context.deadline(WRITE_INTERVAL);
+            site.record(new SiteContact(Instant.now().truncatedTo(ChronoUnit.MILLIS), revision, endpoints, tls));
+        }
+    }
+
+    /** Asks the cluster for its members; at most once per {@link #MEMBERS_INTERVAL}. Blocks until it answers. */
+    void updateEndpoints() {
+        if (!nextQuery.isExpired()) {
+            return;
+        }
+        nextQuery = context.deadline(MEMBERS_INTERVAL);
+        try {
+            List<String> members =
+                    cluster.members().stream().map(Member::address).toList();
+            endpoints = members.isEmpty() ? endpoints : members;
+        } catch (MusterException unavailable) {
+            // The members that were known remain. The next query follows in a minute.
+        }
+    }
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import dev.muster.cli.output.BackupLag;
+import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.Durations;
+import dev.muster.cli.output.RegularBackup;
+import dev.muster.client.Consistency;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.LookupResult;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.NodeAnswer;
+import dev.muster.client.NodeStatus;
+import dev.muster.client.ServiceInstance;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Reads what {@code muster backup follow} and {@code muster backup run} have registered. Stateless. */
+public final class RegisteredBackups {
+    private RegisteredBackups() {}
+
+    /** Returns a report about each registered backup, or an empty list if the registry cannot be read. */
+    public static List<BackupReport> reports(MusterClient client, List<NodeAnswer<NodeStatus>> nodes, Instant now) {
+        long newest = nodes.stream()
+                .flatMap(node -> node.answer().stream())
+                .mapToLong(status -> status.position().revision())
+                .max()
+                .orElse(0);
+        List<ServiceInstance> all = instances(client);
+        Map<String, ServiceInstance> byId = new HashMap<>();
+        all.forEach(instance -> byId.put(instance.id(), instance));
+        return all.stream()
+                .filter(instance -> !isLast(instance) || !byId.containsKey(processId(instance)))
+                .map(instance ->
+                        report(instance, byId.getOrDefault(instance.id() + BackupInstance.LAST, instance), newest, now))
+                .toList();
+    }
+
+    private static List<ServiceInstance> instances(MusterClient client) {
+        try {
+            LookupResult found = client.lookup(LookupQuery.of(BackupInstance.SERVICE)
+                    .namespace(BackupInstance.NAMESPACE)
+                    .withNotServing()
+                    .consistency(Consistency.LOCAL));
+            String epoch = Long.toHexString(found.position().epochId());
+            return found.instances().stream()
+                    .map(instance -> within(epoch, instance))
+                    .toList();
+        } catch (MusterException unavailable) {
+            return List.of();
+        }
+    }
+
+    /** A restored cluster has the instances of the former one, whose backups are not its own. */
+    private static ServiceInstance within(String epoch, ServiceInstance instance) {
+        Map<String, String> metadata = new HashMap<>(instance.metadata());
+        if (metadata.getOrDefault(BackupInstance.EPOCH, epoch).equals(epoch)) {
+            return instance;
+        }
+        metadata.remove(BackupInstance.LAST_GOOD);
+        metadata.remove(BackupInstance.REVISION);
+        return instance.metadata(metadata);
+    }
+
+    private static boolean isLast(ServiceInstance instance) {
+        return instance.id().endsWith(BackupInstance.LAST);
+    }
+
+    private static String processId(ServiceInstance last) {
+        return last.id().substring(0, last.id().length() - BackupInstance.LAST.length());
+    }
+
+    /** {@code last} knows the last good backup if the process has not found one yet. */
+    private static BackupReport report(ServiceInstance instance, ServiceInstance last, long newest, Instant now) {
+        BackupLag lag = lag(instance, newest);
+        Optional<Duration> interval = parse(instance.metadata(), BackupInstance.INTERVAL, Duration::parse)
+                .filter(BackupPlan::isInterval);
+        if (interval.isEmpty()) {
+            return lag;
+        }
+        Optional<Instant> lastGood = lastGood(instance).or(() -> lastGood(last));
+        // The clocks of two hosts differ a little.
+        Duration age = Duration.between(lastGood.filter(now::isAfter).orElse(now), now);
+        String problem = problem(instance, interval.get(), age);
+        return new RegularBackup(
+                new BackupLag(lag.host(), lag.folder(), lag.revision(), lag.behind(), !problem.isEmpty()),
+                lastGood,
+                age,
+                interval.get(),
+                number(instance, BackupInstance.FOREIGN),
+                problem);
+    }
+
+    private static Optional<Instant> lastGood(ServiceInstance instance) {
+        return parse(instance.metadata(), BackupInstance.LAST_GOOD, Instant::parse);
+    }
+
+    private static String problem(ServiceInstance instance, Duration interval, Duration age) {
+        if (isLast(instance)) {
+            return "'muster backup run' has ended (start it, or forget the folder with 'muster services deregister"
+                    + " --namespace " + instance.namespace() + " " + instance.service() + "/" + instance.id() + "')";
+        }
+        String reported = instance.metadata().getOrDefault(BackupInstance.PROBLEM, "");
+        return reported.isEmpty() && age.compareTo(BackupPlan.maxAge(interval)) > 0
+                ? "too old (expected: one every " + Durations.rough(interval) + ")"
+                : reported;
+    }
+
+    private static BackupLag lag(ServiceInstance instance, long newest) {
+        Map<String, String> metadata = instance.metadata();
+        long durable = number(instance, BackupInstance.REVISION);
+        // The update of the metadata creates a revision of its own, which does not count as missing.
+        long ownUpdate = instance.listing().modifyRevision() > durable ? 1 : 0;
+        return new BackupLag(
+                metadata.getOrDefault(BackupInstance.HOST, ""),
+                metadata.getOrDefault(BackupInstance.FOLDER, ""),
+                durable,
+                Math.max(0, newest - durable - ownUpdate),
+                instance.status() == InstanceStatus.DOWN);
+    }
+
+    private static long number(ServiceInstance instance, String key) {
+        String text = instance.metadata().getOrDefault(key, "");
+        return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : 0;
+    }
+
+    /** Anybody who may register this service can write anything into its metadata. */
+    private static <T> Optional<T> parse(Map<String, String> metadata, String key, Function<String, T> parser) {
+        try {
+            return Optional.ofNullable(metadata.get(key)).map(parser);
+        } catch (DateTimeException notOurs) {
+            return Optional.empty();
+        }
+    }
+}

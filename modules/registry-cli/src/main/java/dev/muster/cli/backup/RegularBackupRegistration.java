@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import dev.muster.cli.output.TerminalText;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.InstanceUpdate;
+import dev.muster.client.MusterClient;
+import dev.muster.client.Registration;
+import dev.muster.client.ServiceInstance;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Registers the regular backups in a folder as an instance of the service {@code muster/backup}, for {@code muster status}
+ * and the metrics of the nodes. It is STARTING until the first report, UP after a good round, and DOWN while there is a
+ * problem. Not thread-safe.
+ */
+final class RegularBackupRegistration implements AutoCloseable {
+    /** Leaves room for the other metadata within the limit of the registry. */
+    private static final int MAX_PROBLEM_CHARS = 500;
+
+    private final MusterClient client;
+    private final ServiceInstance folder;
+    private final CompletableFuture<Void> replaced = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> registered = new CompletableFuture<>();
+    private Registration registration;
+
+    private RegularBackupRegistration(MusterClient client, ServiceInstance instance) {
+        this.client = client;
+        this.folder = instance;
+        this.registration = announce(instance);
+    }
+
+    /** Starts to register the folder and returns at once. */
+    static RegularBackupRegistration announce(MusterClient client, Path folder, Duration interval) {
+        return new RegularBackupRegistration(
+                client, BackupInstance.regular(folder, interval).status(InstanceStatus.STARTING));
+    }
+
+    /** Completes when another process has registered the same folder, which is then responsible for it. */
+    CompletableFuture<Void> replaced() {
+        return replaced;
+    }
+
+    /** Completes when the folder is registered, for the first time or again, after the last {@link #forgetRegistered}. */
+    CompletableFuture<Void> registered() {
+        return registered;
+    }
+
+    void forgetRegistered() {
+        registered = new CompletableFuture<>();
+    }
+
+    /** Publishes the result of a round. Returns at once; the client repeats it until the registry has it. */
+    void report(BackupRound.Result result) {
+        Map<String, String> metadata = new TreeMap<>(result.newest()
+                .map(newest -> BackupInstance.withLastGood(folder, newest))
+                .orElse(folder)
+                .metadata());
+        if (result.foreign() > 0) {
+            metadata.put(BackupInstance.FOREIGN, Integer.toString(result.foreign()));
+        }
+        if (!result.problem().isEmpty()) {
+            metadata.put(BackupInstance.PROBLEM, shorten(TerminalText.line(result.problem())));
+        }
+        InstanceStatus status = result.problem().isEmpty() ? InstanceStatus.UP : InstanceStatus.DOWN;
+        if (registration.state() == Registration.State.REFUSED) {
+            // The client does not try again by itself, but an operator may have granted the permission meanwhile.
+            registration = announce(registration.instance().metadata(metadata).status(status));
+        } else {
+            var unused = registration.updateAsync(
+                    InstanceUpdate.none().status(status).metadata(metadata));
+        }
+    }
+
+    /** Deregisters the folder. */
+    @Override
+    public void close() {
+        registration.close();
+    }
+
+    private Registration announce(ServiceInstance instance) {
+        Registration announced = client.announce(instance);
+        var unused = announced.onState(state -> {
+            if (state == Registration.State.FENCED) {
+                replaced.complete(null);
+            } else if (state == Registration.State.REGISTERED) {
+                registered.complete(null);
+            }
+        });
+        return announced;
+    }
+
+    private static String shorten(String problem) {
+        return problem.length() <= MAX_PROBLEM_CHARS ? problem : problem.substring(0, MAX_PROBLEM_CHARS) + "...";
+    }
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.cluster;
+
+import dev.muster.cli.doctor.Finding;
+import dev.muster.cli.doctor.Severity;
+import dev.muster.cli.output.NodeProblem;
+import dev.muster.client.NodeAnswer;
+import dev.muster.client.NodeStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the problems of a cluster in the status of its nodes. Pure functions. */
+public final class ClusterHealth {
+    private static final String CLUSTER = "cluster";
+
+    private ClusterHealth() {}
+
+    /**
+     * Returns one sentence for each problem. The list is empty if all nodes answer, serve and are not degraded, and a
+     * leader is known.
+     */
+    public static List<String> problems(ClusterNodes cluster) {
+        return Stream.concat(
+                        cluster.nodes().stream()
+                                .filter(node -> node.answer().failure().isPresent())
+                                .map(node -> node.label() + " does not answer: " + NodeProblem.of(node.answer())),
+                        findings(cluster).stream().map(Finding::problem))
+                .toList();
+    }
+
+    /** Returns the problems that the answers of the nodes show, with their remedies. Omits nodes that do not answer. */
+    public static List<Finding> findings(ClusterNodes cluster) {
+        List<NodeStatus> statuses = statuses(cluster);
+        List<Finding> problems = new ArrayList<>();
+        statuses.stream()
+                .filter(status -> !status.ready())
+                .forEach(status -> problems.add(problem(
+                        status.node(),
+                        status.node() + " does not serve" + reason(status),
+                        "read the log of the node; it serves as soon as it hears a leader and has caught up")));
+        statuses.stream()
+                .filter(status -> !status.grey().isEmpty())
+                .forEach(status -> problems.add(problem(
+                        status.node(),
+                        status.node() + " is grey: " + status.grey(),
+                        "check the disk and the load of its host")));
+        statuses.forEach(status -> status.unreachablePorts().stream()
+                .filter(port -> hasAnswered(statuses, port.node()))
+                .forEach(port -> problems.add(problem(
+                        status.node(),
+                        status.node() + " cannot reach " + port.node() + " at " + port.address()
+                                + (port.raft() ? " (Raft)" : " (clients)"),
+                        "open this port in the firewalls of both hosts and of the network between them"))));
+        if (statuses.stream().allMatch(status -> status.leader().isEmpty())) {
+            problems.add(problem(
+                    CLUSTER,
+                    "no leader is known: writes wait until a majority of the nodes is running and connected",
+                    "start the nodes that do not run"));
+        }
+        if (statuses.stream().map(NodeStatus::clusterId).distinct().count() > 1) {
+            problems.add(problem(
+                    CLUSTER,
+                    "the endpoints belong to different clusters: name the nodes of one",
+                    "correct `peers`, or --endpoints"));
+        }
+        return problems;
+    }
+
+    private static Finding problem(String subject, String problem, String remedy) {
+        return new Finding(Severity.PROBLEM, subject, problem, remedy);
+    }
+
+    /** Returns one sentence for each condition that does not affect the cluster yet. */
+    public static List<String> warnings(ClusterNodes cluster) {
+        return statuses(cluster).stream()
+                .flatMap(status -> status.warnings().stream().map(warning -> status.node() + ": " + warning))
+                .toList();
+    }
+
+    /** Describes how many further failures the cluster tolerates. Empty if the members are unknown. */
+    static Optional<String> tolerance(ClusterNodes cluster) {
+        if (cluster.members().isEmpty()) {
+            return Optional.empty();
+        }
+        String serving = cluster.serving() + " of " + cluster.members().size() + " members serve";
+        int spare = cluster.spare();
+        if (spare < 0) {
+            return Optional.of(serving + ", which is not a majority");
+        }
+        return Optional.of(serving + ": the cluster tolerates "
+                + (spare == 0 ? "no further failure" : "the failure of " + spare + " more"));
+    }
+
+    private static List<NodeStatus> statuses(ClusterNodes cluster) {
+        return cluster.answers().stream()
+                .map(NodeAnswer::answer)
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** Nodes of release 0.1.0 do not report a reason. */
+    private static String reason(NodeStatus status) {
+        return status.notReady().isEmpty()
+                ? " (it is " + status.role().name().toLowerCase(Locale.ROOT)
+                        + (status.leader().isEmpty() ? " and knows no leader)" : ")")
+                : ": " + status.notReady();
+    }
+
+    /**
+     * Returns whether the node answered. All other nodes report a node that is down as unreachable, which is not a
+     * second problem.
+     */
+    private static boolean hasAnswered(List<NodeStatus> statuses, String node) {
+        return statuses.stream().anyMatch(status -> status.node().equals(node));
+    }
+}

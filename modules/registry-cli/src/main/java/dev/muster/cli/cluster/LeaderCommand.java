@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.cluster;
+
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.JsonFields;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code muster leader}: transfers the leadership. */
+@Command(name = "leader", header = "Changes the leader.")
+public final class LeaderCommand {
+    private final Context context;
+
+    public LeaderCommand(Context context) {
+        this.context = context;
+    }
+
+    @Command(
+            name = "transfer",
+            header = "Transfers the leadership to another node and prints the name of the new leader.")
+    int transfer(
+            @Parameters(
+                            paramLabel = "NODE",
+                            arity = "0..1",
+                            defaultValue = "",
+                            description = "The new leader. Default: any other node.")
+                    String node) {
+        return context.withClient(client -> {
+                    String leader = client.cluster().transferLeadership(node);
+                    context.output()
+                            .result(
+                                    leader + " leads",
+                                    List.of(leader),
+                                    () -> new JsonFields()
+                                            .text("leader", leader)
+                                            .toObject());
+                    return ExitCode.OK;
+                })
+                .number();
+    }
+}

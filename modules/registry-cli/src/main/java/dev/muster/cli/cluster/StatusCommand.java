@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.cluster;
+
+import dev.muster.cli.backup.RegisteredBackups;
+import dev.muster.cli.context.ClusterAvailability;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.Output;
+import dev.muster.cli.output.StatusView;
+import dev.muster.client.MusterClient;
+import dev.muster.client.NodeAnswer;
+import dev.muster.client.NodeStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+
+/** {@code muster status}: shows the status of each node. Works without a quorum. */
+@Command(
+        name = "status",
+        header = "Shows the state of each node.",
+        description = {
+            "Asks each endpoint, and each other member, separately. Works while nodes are down",
+            "and without a leader. Exits with 0 if all nodes serve and a leader is known, with 2 if no node",
+            "is reachable, and otherwise with 5."
+        })
+public final class StatusCommand implements Callable<Integer> {
+    private final Context context;
+
+    public StatusCommand(Context context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        return context.withClient(this::show).number();
+    }
+
+    private ExitCode show(MusterClient client) {
+        ClusterNodes cluster = ClusterNodes.query(client.cluster());
+        List<NodeAnswer<NodeStatus>> nodes = cluster.answers();
+        List<String> problems = ClusterHealth.problems(cluster);
+        List<BackupReport> backups = ClusterAvailability.isUnreachable(nodes)
+                ? List.of()
+                : RegisteredBackups.reports(client, nodes, Instant.now());
+        Output output = context.output();
+        output.list(
+                StatusView.COLUMNS,
+                cluster.nodes(),
+                () -> StatusView.document(cluster.nodes(), problems, backups, cluster.failuresTolerated()));
+        if (ClusterAvailability.isUnreachable(nodes)) {
+            throw ClusterAvailability.unreachable(context.settings(), nodes);
+        }
+        backups.forEach(backup -> output.talk(backup.sentence()));
+        UpgradeHint.hint(nodes).ifPresent(output::talk);
+        ClusterHealth.warnings(cluster).forEach(warning -> output.talk("warning: " + warning));
+        ClusterHealth.tolerance(cluster).ifPresent(output::talk);
+        problems.forEach(problem -> output.talk("not healthy: " + problem));
+        return problems.isEmpty() ? ExitCode.OK : ExitCode.NOT_HEALTHY;
+    }
+}

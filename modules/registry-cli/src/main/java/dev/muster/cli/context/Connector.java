@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.context;
+
+import dev.muster.client.MusterClient;
+import java.time.Duration;
+
+/** Creates the client of a command. */
+@FunctionalInterface
+public interface Connector {
+    /**
+     * Returns a new client, which the caller has to close. Does not wait for a connection.
+     *
+     * @param sessionTtl the TTL of the client's session
+     */
+    MusterClient connect(Settings settings, Duration sessionTtl);
+
+    /** Creates a client that connects to the registry. */
+    static MusterClient connectToRegistry(Settings settings, Duration sessionTtl) {
+        MusterClient.Builder client = MusterClient.builder()
+                .endpoints(settings.endpoints().addresses().toArray(String[]::new))
+                .discovery(settings.discovery())
+                .clientName("muster-cli")
+                .namespace(settings.namespaceOrDefault())
+                .requestTimeout(settings.timeout())
+                .sessionTtl(sessionTtl);
+        settings.token().ifPresent(client::token);
+        settings.tls().ifPresent(client::tls);
+        return client.connect();
+    }
+}

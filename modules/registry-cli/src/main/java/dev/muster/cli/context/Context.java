@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.context;
+
+import dev.muster.cli.output.Console;
+import dev.muster.cli.output.Output;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.config.Endpoints;
+import dev.muster.config.FileProblem;
+import dev.muster.files.OutputDraft;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/** The dependencies of a command: settings, output, client, stop signal and clock. Not thread-safe. */
+public final class Context {
+    private static final Duration SESSION_TTL = Duration.ofSeconds(10);
+
+    private final GlobalOptions options;
+    private final Map<String, String> environment;
+    private final Console console;
+    private final Connector connector;
+    private final StopSignal stop;
+    private final LongSupplier nanoTime;
+
+    public Context(
+            GlobalOptions options,
+            Map<String, String> environment,
+            Console console,
+            Connector connector,
+            StopSignal stop,
+            LongSupplier nanoTime) {
+        this.options = options;
+        this.environment = environment;
+        this.console = console;
+        this.connector = connector;
+        this.stop = stop;
+        this.nanoTime = nanoTime;
+    }
+
+    public Settings settings() {
+        return options.resolve(environment);
+    }
+
+    /** Returns the output in the format that the user chose. */
+    public Output output() {
+        return new Output(settings().format(), console);
+    }
+
+    /** Returns the output of a command that writes data to this target: standard error if it is standard output. */
+    public Output outputBeside(Path target) {
+        try {
+            return OutputDraft.isStandardOutput(target)
+                    ? new Output(settings().format(), console.onStandardError())
+                    : output();
+        } catch (IOException e) {
+            throw new UncheckedIOException(FileProblem.text(e), e);
+        }
+    }
+
+    /** Returns the console, for output that does not depend on the format. */
+    public Console console() {
+        return console;
+    }
+
+    public StopSignal stop() {
+        return stop;
+    }
+
+    /** Returns a deadline that expires after this time. */
+    public Deadline deadline(Duration length) {
+        return Deadline.after(length, nanoTime);
+    }
+
+    /** Runs the work with a client and closes the client. */
+    public ExitCode withClient(Function<MusterClient, ExitCode> work) {
+        return withClient(SESSION_TTL, work);
+    }
+
+    /**
+     * Returns the settings with the nodes that this configuration file of a node names, unless the user has named others with
+     * {@code --endpoints}.
+     */
+    public Settings settingsFor(Path nodeConfiguration) {
+        Map<String, String> changed = new HashMap<>(environment);
+        changed.keySet().removeAll(Endpoints.VARIABLES);
+        changed.put("MUSTER_CONFIG", nodeConfiguration.toString());
+        return options.resolve(changed);
+    }
+
+    /** Returns the environment variables. */
+    public Map<String, String> environment() {
+        return environment;
+    }
+
+    /** Runs the work with a client that connects only to this endpoint, and closes the client. */
+    public <T> T withClientFor(String endpoint, Function<MusterClient, T> work) {
+        return callWithoutDiscovery(
+                settings().with(new Endpoints(List.of(endpoint), "a member of the cluster"), false), work);
+    }
+
+    /** Runs the work with a client that connects only to the endpoints of these settings, and closes the client. */
+    public <T> T callWithoutDiscovery(Settings settings, Function<MusterClient, T> work) {
+        try (MusterClient client = connector.connect(settings.with(settings.endpoints(), false), SESSION_TTL)) {
+            return work.apply(client);
+        }
+    }
+
+    /** Runs the work with a client whose session has this TTL, and closes the client. */
+    public ExitCode withClient(Duration sessionTtl, Function<MusterClient, ExitCode> work) {
+        return callWithClient(sessionTtl, work);
+    }
+
+    /** Runs the work with a client, closes the client and returns the result. */
+    public <T> T callWithClient(Function<MusterClient, T> work) {
+        return callWithClient(SESSION_TTL, work);
+    }
+
+    private <T> T callWithClient(Duration sessionTtl, Function<MusterClient, T> work) {
+        Settings settings = settings();
+        try (MusterClient client = connector.connect(settings, sessionTtl)) {
+            try {
+                return work.apply(client);
+            } catch (MusterException e) {
+                throw e.reason() == MusterException.Reason.UNAVAILABLE
+                        ? ClusterAvailability.explainUnavailable(settings, client, e)
+                        : e;
+            }
+        }
+    }
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.context;
+
+import dev.muster.cli.output.Durations;
+import dev.muster.cli.output.Format;
+import dev.muster.config.Endpoints;
+import dev.muster.config.TokenFile;
+import dev.muster.tls.TlsFiles;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/**
+ * The options of every command, valid at any position of the command line. Filled by picocli. Each option has an
+ * environment variable: MUSTER_ and its name in capitals.
+ */
+public final class GlobalOptions {
+    public static final String DEFAULT_TIMEOUT = "5s";
+
+    @Option(
+            names = "--endpoints",
+            scope = ScopeType.INHERIT,
+            paramLabel = "HOST:PORT,...",
+            description = "Client addresses of the nodes. Default: peers in the file MUSTER_CONFIG or "
+                    + "/etc/muster/muster.yaml, else ports 7440, 7450 and 7460 on this host")
+    private @Nullable String endpoints;
+
+    @Option(
+            names = "--namespace",
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            description = "Namespace of the services. Default: default")
+    private @Nullable String namespace;
+
+    @Option(
+            names = {"-w", "--write-out"},
+            scope = ScopeType.INHERIT,
+            paramLabel = "FORMAT",
+            description = "table, json, or simple: tab-separated, no header. Default: table")
+    private @Nullable String writeOut;
+
+    @Option(
+            names = "--timeout",
+            scope = ScopeType.INHERIT,
+            paramLabel = "DURATION",
+            description = "The timeout of a call to the registry, 10ms to 1h. Default: " + DEFAULT_TIMEOUT
+                    + ", and longer if this machine is slow")
+    private @Nullable String timeout;
+
+    @Option(
+            names = "--token-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "File with the token that identifies you. Default: the token in MUSTER_TOKEN, if any")
+    private @Nullable String tokenFile;
+
+    @Option(
+            names = "--cacert",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "Encrypts connections, and trusts the certificate authorities in this PEM file")
+    private @Nullable String authorities;
+
+    @Option(
+            names = "--cert",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "PEM file with your certificate")
+    private @Nullable String certificate;
+
+    @Option(
+            names = "--key",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "PEM file with the private key of your certificate")
+    private @Nullable String key;
+
+    /**
+     * Returns the settings from the options, the environment and the defaults, in this order.
+     *
+     * @throws CliException if a value is invalid; the message names its source
+     */
+    public Settings resolve(Map<String, String> environment) {
+        return new Settings(
+                Endpoints.find(endpoints, environment),
+                true,
+                resolve("namespace", namespace, environment, "", Function.identity()),
+                resolve("write-out", writeOut, environment, Format.TABLE.toString(), Format::parse),
+                resolve("timeout", timeout, environment, DEFAULT_TIMEOUT, Durations::parse),
+                token(environment),
+                tls(environment));
+    }
+
+    private Optional<Supplier<String>> token(Map<String, String> environment) {
+        return resolve("token-file", tokenFile, environment, "", file -> TokenFile.find(file, environment));
+    }
+
+    private Optional<TlsFiles> tls(Map<String, String> environment) {
+        try {
+            return TlsFiles.parse(
+                    resolve("cacert", authorities, environment, "", Function.identity()),
+                    resolve("cert", certificate, environment, "", Function.identity()),
+                    resolve("key", key, environment, "", Function.identity()));
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.INVALID, "--cacert, --cert, --key: " + e.getMessage(), e);
+        }
+    }
+
+    private static <T> T resolve(
+            String name,
+            @Nullable String option,
+            Map<String, String> environment,
+            String defaultValue,
+            Function<String, T> parser) {
+        String variable = "MUSTER_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+        String variableValue = environment.getOrDefault(variable, "");
+        String origin = option != null ? "--" + name : variable;
+        try {
+            return parser.apply(option != null ? option : variableValue.isEmpty() ? defaultValue : variableValue);
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.INVALID, origin + ": " + e.getMessage(), e);
+        }
+    }
+}

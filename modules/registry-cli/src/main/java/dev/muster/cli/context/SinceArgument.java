@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.context;
+
+import dev.muster.cli.output.Durations;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value of {@code --since}: a duration before now, or a time. Exactly one component is set, unless the option is
+ * absent. Immutable.
+ *
+ * @param ago the duration before now
+ * @param time the time
+ */
+public record SinceArgument(
+        @Nullable Duration ago, @Nullable Instant time) {
+    /** An offset without a colon, as {@code date} prints it. */
+    private static final Pattern SHORT_OFFSET = Pattern.compile("([+-]\\d\\d)(\\d\\d)$");
+
+    /** Parses {@code 10m}, or an ISO 8601 time such as {@code 2026-11-22T03:00:00Z} or {@code ...+01:00}. */
+    public static SinceArgument parse(String text) {
+        if (!text.isEmpty() && text.indexOf('T') < 0) {
+            return new SinceArgument(Durations.parse(text), null);
+        }
+        try {
+            return new SinceArgument(
+                    null,
+                    OffsetDateTime.parse(SHORT_OFFSET.matcher(text).replaceFirst("$1:$2"))
+                            .toInstant());
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException(
+                    text + " (expected: a duration such as 10m, or a time such as 2026-11-22T03:00:00Z)", e);
+        }
+    }
+
+    /** Returns the time. Subtracts a duration from the clock of this host. */
+    public Instant toInstant() {
+        return ago == null ? time == null ? Instant.EPOCH : time : Instant.now().minus(ago);
+    }
+}

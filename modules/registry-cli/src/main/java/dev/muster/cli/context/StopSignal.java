@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.context;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * The request of the user to stop the command: Ctrl-C or SIGTERM. A command that runs until the user stops it waits in
+ * {@link #await}, cleans up and returns its own exit code. The signal ends all other commands immediately. Thread-safe.
+ */
+public final class StopSignal {
+    /** The timeout of a wait that has none. It fits into a number of nanoseconds. */
+    public static final Duration UNLIMITED = Duration.ofDays(36_500);
+
+    private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(15);
+
+    private final CompletableFuture<Void> requested = new CompletableFuture<>();
+    private final CompletableFuture<Integer> commandEnded = new CompletableFuture<>();
+    private volatile boolean awaited;
+
+    /** Registers the shutdown hook that receives the signals. */
+    public void install() {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::onShutdown, "muster-stop"));
+    }
+
+    /** Asks the command to stop. */
+    public void request() {
+        requested.complete(null);
+    }
+
+    /** Reports that the command has ended with this exit code. */
+    public void commandEnded(int exitCode) {
+        commandEnded.complete(exitCode);
+    }
+
+    /** Passes the names of signals to the receiver from now on. They no longer end this process. */
+    public void passOn(Consumer<String> receiver) {
+        Signals.receive(receiver);
+        var unused = requested.thenRun(() -> receiver.accept("TERM"));
+    }
+
+    /**
+     * Waits until the user stops the command, the event completes or the time is over. From the first call on, the
+     * command handles the signal itself.
+     *
+     * @return whether the user stopped the command or the event completed; false after the timeout
+     * @throws RuntimeException the exception of the event
+     */
+    public boolean await(CompletableFuture<?> event, Duration timeout) {
+        awaited = true;
+        try {
+            CompletableFuture.anyOf(requested, event).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e.getCause());
+        }
+    }
+
+    private void onShutdown() {
+        boolean alreadyEnded = commandEnded.isDone();
+        request();
+        if (!awaited || alreadyEnded) {
+            return;
+        }
+        // The JVM would end with the exit code of the signal. This call ends it with the exit code of the command.
+        Runtime.getRuntime()
+                .halt(commandEnded
+                        .completeOnTimeout(ExitCode.ERROR.number(), CLEAN_UP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .join());
+    }
+}

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.diagnosis;
+
+import dev.muster.cli.backup.RegisteredBackups;
+import dev.muster.cli.cluster.ClusterHealth;
+import dev.muster.cli.cluster.ClusterNodes;
+import dev.muster.cli.cluster.UpgradeHint;
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ClusterAvailability;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.context.Settings;
+import dev.muster.cli.doctor.Cluster;
+import dev.muster.cli.doctor.Doctor;
+import dev.muster.cli.doctor.Finding;
+import dev.muster.cli.doctor.NodeSettings;
+import dev.muster.cli.doctor.Severity;
+import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.process.LocalNode;
+import dev.muster.client.Member;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.config.TextFile;
+import dev.muster.config.UnreadableFileException;
+import dev.muster.config.YamlTree;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Examines this host and its cluster: finds the node on this host, asks the nodes, and gives everything to {@link Doctor}.
+ * Connects only to the endpoints. Not thread-safe.
+ */
+final class HostExamination {
+    private static final String CONFIG_VARIABLE = "MUSTER_CONFIG";
+    private static final String CONFIG_FILE = "/etc/muster/muster.yaml";
+    private static final Path PROC = Path.of("/proc");
+
+    private final Context context;
+    private final Path file;
+    private final Settings given;
+    private final Optional<NodeSettings> node;
+    private final List<Finding> findings = new ArrayList<>();
+
+    /**
+     * Reads the configuration.
+     *
+     * @param config the configuration file of the node on this host; null for the default one, which may be missing
+     * @throws CliException if the user has named a file that cannot be read
+     */
+    HostExamination(Context context, @Nullable Path config) {
+        this.context = context;
+        String variable = context.environment().getOrDefault(CONFIG_VARIABLE, "");
+        this.file = config != null ? config : Path.of(variable.isEmpty() ? CONFIG_FILE : variable);
+        this.given = config != null ? context.settingsFor(config) : context.settings();
+        this.node = config != null || Files.exists(file) ? read(config != null) : Optional.empty();
+    }
+
+    private Optional<NodeSettings> read(boolean required) {
+        String problem;
+        try {
+            return NodeSettings.of(YamlTree.settings(TextFile.read(file)), context.environment());
+        } catch (UnreadableFileException e) {
+            problem = file + (e.line() > 0 ? ":" + e.line() : "") + ": " + e.getMessage();
+            if (required) {
+                throw new CliException(ExitCode.INVALID, "--config: " + problem, e);
+            }
+        } catch (IllegalArgumentException e) {
+            problem = file + ": " + e.getMessage();
+        }
+        findings.add(new Finding(
+                Severity.PROBLEM,
+                "configuration",
+                problem,
+                "correct the file; the node on this host was not examined"));
+        return Optional.empty();
+    }
+
+    /** Returns the configuration file of the node on this host, which may be missing. */
+    Path file() {
+        return file;
+    }
+
+    /** Returns the settings of the node on this host; empty if there is none. */
+    Optional<NodeSettings> node() {
+        return node;
+    }
+
+    /** Returns the settings for calls to the cluster, with the certificates of the node if the user has named none. */
+    Settings settings() {
+        return given.tls().isPresent() ? given : given.with(node.flatMap(NodeSettings::tls));
+    }
+
+    /** Returns the process of the node on this host; empty if it does not run, or belongs to another user. */
+    Optional<ProcessHandle> process() {
+        return node.flatMap(NodeSettings::listen)
+                .flatMap(address -> LocalNode.find(new Member("", "", address.toString(), "", false)))
+                .map(LocalNode::process);
+    }
+
+    /** Runs all checks. Returns the findings that matter most first. */
+    List<Finding> run() {
+        Cluster cluster = cluster();
+        Optional<Path> process = process().map(found -> PROC.resolve(Long.toString(found.pid())));
+        List<Finding> all = new ArrayList<>(findings);
+        all.addAll(Doctor.onThisHost(settings().tls()).examine(node, process, cluster));
+        all.sort(Comparator.comparing(Finding::severity));
+        return all;
+    }
+
+    private Cluster cluster() {
+        Settings settings = settings();
+        try {
+            return context.callWithoutDiscovery(settings, client -> ask(client, settings));
+        } catch (MusterException | IllegalArgumentException | IllegalStateException e) {
+            findings.add(new Finding(
+                    Severity.PROBLEM,
+                    "cluster",
+                    "the nodes could not be asked: " + e.getMessage(),
+                    "correct the endpoints and certificates of this command"));
+            return new Cluster(List.of(), List.of(), List.of(), settings.tls());
+        }
+    }
+
+    private static Cluster ask(MusterClient client, Settings settings) {
+        ClusterNodes nodes = ClusterNodes.queryEndpoints(client.cluster());
+        boolean reachable = !ClusterAvailability.isUnreachable(nodes.answers());
+        List<BackupReport> backups =
+                reachable ? RegisteredBackups.reports(client, nodes.answers(), Instant.now()) : List.of();
+        return new Cluster(nodes.nodes(), reachable ? shown(nodes) : List.of(), backups, settings.tls());
+    }
+
+    /** Returns what the status of the nodes shows. */
+    private static List<Finding> shown(ClusterNodes nodes) {
+        List<Finding> shown = new ArrayList<>(ClusterHealth.findings(nodes));
+        ClusterHealth.warnings(nodes)
+                .forEach(warning ->
+                        shown.add(Finding.ofMessage(Severity.WARNING, "status", warning, "read the log of this node")));
+        if (UpgradeHint.hint(nodes.answers()).isPresent()) {
+            shown.add(new Finding(
+                    Severity.NOTE,
+                    "versions",
+                    "all nodes support a higher feature level than the active one",
+                    "run 'muster upgrade finish' when no node has to return to the old release"));
+        }
+        String unqueried = nodes.unqueried().stream().map(Member::node).collect(Collectors.joining(", "));
+        if (!unqueried.isEmpty()) {
+            shown.add(new Finding(
+                    Severity.NOTE,
+                    "cluster",
+                    "members that are not among the endpoints were not examined: " + unqueried,
+                    "add them to `peers`, or name them with --endpoints"));
+        }
+        return shown;
+    }
+}

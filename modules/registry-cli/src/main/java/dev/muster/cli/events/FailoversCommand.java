@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.events;
+
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.FailoverView;
+import dev.muster.cli.output.FailoverView.Line;
+import dev.muster.cli.output.Output;
+import dev.muster.client.EventLog;
+import dev.muster.client.EventQuery;
+import dev.muster.client.EventType;
+import dev.muster.client.MusterClient;
+import dev.muster.client.RegistryEvent;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code muster failovers}: lists the changes of the leader. */
+@Command(
+        name = "failovers",
+        header = "Lists the changes of the leader, the newest last.",
+        description = "For each change, shows the previous leader, the time since the new leader last heard "
+                + "from it (SILENCE), the duration of the election (ELECTION), the time until the first "
+                + "write of a client (FIRST WRITE), and the number of leases that were extended to their "
+                + "full TTL (LEASES).")
+public final class FailoversCommand implements Callable<Integer> {
+    /** The maximum number of events to search for the first write of a term. */
+    private static final int MAX_EVENTS = 1_000;
+
+    private final Context context;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "NUMBER",
+            defaultValue = "10",
+            description = "The maximum number of changes, the newest ones, 1 to 1000. Default: 10")
+    private int limit;
+
+    public FailoversCommand(Context context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        if (limit < 1 || limit > 1_000) {
+            throw new CliException(ExitCode.INVALID, "--limit: " + limit + " (expected: 1 to 1000)");
+        }
+        return context.withClient(this::show).number();
+    }
+
+    private ExitCode show(MusterClient client) {
+        EventLog log = client.events();
+        List<Line> lines = new ArrayList<>(
+                log.list(EventQuery.all().types(EventType.LEADER_CHANGED).newestFirst(true))
+                        .limit(limit)
+                        .map(event -> new Line(event, firstWrite(log, event)))
+                        .toList());
+        Collections.reverse(lines);
+        Output output = context.output();
+        output.list(FailoverView.COLUMNS, lines, () -> FailoverView.document(lines));
+        if (lines.isEmpty()) {
+            output.talk("the retained events contain no change of the leader");
+        }
+        return ExitCode.OK;
+    }
+
+    /**
+     * Returns the first event of the term that a client caused. Events of the registry itself have the leader as their
+     * actor.
+     */
+    private static Optional<RegistryEvent> firstWrite(EventLog log, RegistryEvent leaderChange) {
+        return log.list(EventQuery.all().fromSequence(leaderChange.sequence() + 1))
+                .limit(MAX_EVENTS)
+                .takeWhile(event -> event.type() != EventType.LEADER_CHANGED)
+                .filter(event -> !event.actor().equals(leaderChange.actor()) && event.type() != EventType.NODE_REPORT)
+                .findFirst();
+    }
+}

@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.keeper;
+
+import com.google.gson.JsonObject;
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.IncidentView;
+import dev.muster.cli.output.Output;
+import dev.muster.cli.output.TerminalText;
+import dev.muster.cli.output.UnitView;
+import dev.muster.cli.process.ExternalProgram;
+import dev.muster.config.FileProblem;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Unmatched;
+
+/** {@code muster keeper}: shows and controls the units of the keeper on this host. */
+@Command(
+        name = "keeper",
+        header = "Controls the keeper of this host, which supervises processes.",
+        description = "Each manifest of the keeper defines a unit. The effect of these commands persists when "
+                + "the keeper restarts. Only the user that runs the keeper can use them.",
+        subcommands = {KeeperCommand.Run.class, KeeperCommand.Validate.class})
+public final class KeeperCommand {
+    private static final String UNIT_HELP = "The unit.";
+    private static final String NO_WAIT_HELP = "Returns as soon as the keeper has accepted the command.";
+    private static final String READY_HELP =
+            "Returns when the process is ready. Fails if it ends before that, or is not "
+                    + "ready within the 'start' time of the unit; the keeper continues to try.";
+    private static final String DEFAULT_DATA = "/var/lib/muster-keeper";
+    private static final int MAX_TAIL_BYTES = 1024 * 1024;
+
+    private final Context context;
+
+    @Option(
+            names = "--data",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FOLDER",
+            defaultValue = "${env:MUSTER_KEEPER_DATA:-" + DEFAULT_DATA + "}",
+            description = "The data folder of the keeper. Default: MUSTER_KEEPER_DATA, or " + DEFAULT_DATA)
+    private @Nullable Path data;
+
+    public KeeperCommand(Context context) {
+        this.context = context;
+    }
+
+    @Command(name = "ps", header = "Lists the units and their state.")
+    int ps() {
+        JsonObject answer = request("ps", null);
+        List<JsonObject> units = UnitView.units(answer);
+        Output output = context.output();
+        output.list(UnitView.COLUMNS, units, () -> answer);
+        if (units.isEmpty()) {
+            output.talk("the keeper has no units: copy manifests into its folder and restart it");
+        }
+        String registry = UnitView.registry(answer);
+        if (!registry.isEmpty()) {
+            output.talk(registry);
+        }
+        return ExitCode.OK.number();
+    }
+
+    @Command(name = "start", header = "Starts a unit and resets its restart budget.", description = READY_HELP)
+    int start(
+            @Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit,
+            @Option(names = "--no-wait", description = NO_WAIT_HELP) boolean noWait) {
+        return sendAndAwaitReady("start", unit, noWait);
+    }
+
+    @Command(
+            name = "stop",
+            header = "Stops a unit; it stays stopped until it is started.",
+            description = "Returns when the process has ended. This takes at most the 'drain' and 'grace' times of "
+                    + "the unit.")
+    int stop(
+            @Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit,
+            @Option(names = "--no-wait", description = NO_WAIT_HELP) boolean noWait) {
+        JsonObject answer = request("stop", unit);
+        if (!noWait && answer.has("longestMillis")) {
+            Duration longest = Duration.ofMillis(answer.get("longestMillis").getAsLong());
+            new UnitWaiter(context, socket(), unit).awaitDown(longest);
+        }
+        return print(unit, answer);
+    }
+
+    @Command(name = "restart", header = "Stops a unit and starts it again.", description = READY_HELP)
+    int restart(
+            @Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit,
+            @Option(names = "--no-wait", description = NO_WAIT_HELP) boolean noWait) {
+        return sendAndAwaitReady("restart", unit, noWait);
+    }
+
+    @Command(name = "reload", header = "Runs the check of a unit and then its reload command.")
+    int reload(@Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit) {
+        return sendAndPrint("reload", unit);
+    }
+
+    @Command(
+            name = "pause",
+            header = "Suspends the supervision of a unit for some time.",
+            description = "Until the time is over, the keeper does not start the process when it ends, and does not "
+                    + "kill it when it hangs.")
+    int pause(
+            @Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit,
+            @Option(
+                            names = "--for",
+                            paramLabel = "DURATION",
+                            defaultValue = "10m",
+                            description = "The length of the pause, up to 1d. Default: 10m")
+                    Duration length) {
+        JsonObject request = newRequest("pause", unit);
+        request.addProperty("millis", length.toMillis());
+        return print(unit, socket().send(request));
+    }
+
+    @Command(name = "resume", header = "Ends a pause.")
+    int resume(@Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit) {
+        return sendAndPrint("resume", unit);
+    }
+
+    @Command(name = "logs", header = "Prints the last lines of the log of a unit.")
+    int logs(
+            @Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit,
+            @Option(
+                            names = "--lines",
+                            paramLabel = "NUMBER",
+                            defaultValue = "100",
+                            description = "The maximum number of lines, 1 to 10000. Default: 100")
+                    int count) {
+        if (count < 1 || count > 10_000) {
+            throw new CliException(ExitCode.INVALID, "--lines: " + count + " (expected: 1 to 10000)");
+        }
+        Path file = Path.of(request("log", unit).get("file").getAsString());
+        List<String> lines = tail(file, count);
+        if (!lines.isEmpty()) {
+            context.console().data(lines.stream().map(TerminalText::line).collect(Collectors.joining("\n")));
+        }
+        return ExitCode.OK.number();
+    }
+
+    @Command(name = "incidents", header = "Lists the incidents of the units, the newest last.")
+    int incidents(
+            @Option(names = "--unit", paramLabel = "UNIT", description = "Only incidents of this unit.") @Nullable
+                    String unit,
+            @Option(
+                            names = "--limit",
+                            paramLabel = "NUMBER",
+                            defaultValue = "20",
+                            description = "The maximum number of incidents, the newest ones, 1 to 1000. Default: 20")
+                    int limit) {
+        JsonObject request = newRequest("incidents", unit);
+        request.addProperty("limit", limit);
+        JsonObject answer = socket().send(request);
+        context.output().list(IncidentView.COLUMNS, IncidentView.incidents(answer), () -> answer);
+        return ExitCode.OK.number();
+    }
+
+    @Command(name = "incident", header = "Prints an incident and the path of its diagnostic bundle.")
+    int incident(@Parameters(paramLabel = "ID", description = "The id, as 'incidents' shows it.") String id) {
+        JsonObject request = newRequest("incident", null);
+        request.addProperty("id", id);
+        JsonObject answer = socket().send(request);
+        Output output = context.output();
+        output.list(IncidentView.COLUMNS, IncidentView.incidents(answer), () -> answer);
+        String bundle = answer.get("bundle").getAsString();
+        output.talk(bundle.isEmpty() ? "it has no bundle" : "bundle: " + bundle);
+        return ExitCode.OK.number();
+    }
+
+    /** Waits only if the keeper names the start to wait for, which keepers of releases up to 0.2.0 do not. */
+    private int sendAndAwaitReady(String verb, String unit, boolean noWait) {
+        JsonObject answer = request(verb, unit);
+        if (!noWait && answer.has("start")) {
+            Duration longest = Duration.ofMillis(answer.get("longestMillis").getAsLong());
+            new UnitWaiter(context, socket(), unit)
+                    .awaitReady(answer.get("start").getAsLong(), longest);
+        }
+        return print(unit, answer);
+    }
+
+    private int sendAndPrint(String verb, String unit) {
+        return print(unit, request(verb, unit));
+    }
+
+    private int print(String unit, JsonObject answer) {
+        String sentence = answer.get("said").getAsString();
+        context.output().result(sentence, List.of(unit), () -> answer);
+        return ExitCode.OK.number();
+    }
+
+    private JsonObject request(String verb, @Nullable String unit) {
+        return socket().send(newRequest(verb, unit));
+    }
+
+    private static JsonObject newRequest(String verb, @Nullable String unit) {
+        JsonObject request = new JsonObject();
+        request.addProperty("do", verb);
+        Optional.ofNullable(unit).ifPresent(name -> request.addProperty("unit", name));
+        return request;
+    }
+
+    /** Returns the data folder of the keeper if no option names another one. */
+    public static Path dataFolder(Map<String, String> environment) {
+        return Path.of(environment.getOrDefault("MUSTER_KEEPER_DATA", DEFAULT_DATA));
+    }
+
+    private KeeperSocket socket() {
+        return new KeeperSocket(data == null ? Path.of(DEFAULT_DATA) : data);
+    }
+
+    private static List<String> tail(Path path, int count) {
+        Path older = path.resolveSibling(path.getFileName() + ".1");
+        try {
+            byte[] newest = lastBytes(path, MAX_TAIL_BYTES);
+            // The keeper moves the older part of a large log to this file. The split can be in the middle of a line.
+            byte[] before = Files.exists(older) ? lastBytes(older, MAX_TAIL_BYTES - newest.length) : new byte[0];
+            ByteArrayOutputStream all = new ByteArrayOutputStream();
+            all.writeBytes(before);
+            all.writeBytes(newest);
+            List<String> lines = all.toString(StandardCharsets.UTF_8).lines().toList();
+            return lines.subList(Math.max(0, lines.size() - count), lines.size());
+        } catch (IOException e) {
+            throw new UncheckedIOException(path + ": " + FileProblem.reason(e), e);
+        }
+    }
+
+    private static byte[] lastBytes(Path path, int maxLength) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+            long length = file.length();
+            byte[] bytes = new byte[(int) Math.min(length, maxLength)];
+            file.seek(length - bytes.length);
+            file.readFully(bytes);
+            return bytes;
+        }
+    }
+
+    /** {@code muster keeper run}. The launcher starts this program. */
+    @Command(
+            name = "run",
+            header = "Runs the keeper; 'muster keeper run --help' shows its options.",
+            customSynopsis = "muster keeper run [OPTIONS]")
+    static final class Run implements Callable<Integer> {
+        @Unmatched
+        private final List<String> arguments = new ArrayList<>();
+
+        @Override
+        public Integer call() {
+            throw new ExternalProgram("the keeper", "keeper run").launcherRequired(arguments);
+        }
+    }
+
+    /** {@code muster keeper validate}. The launcher starts this program. */
+    @Command(
+            name = "validate",
+            header = "Checks manifests before a keeper reads them.",
+            customSynopsis = "muster keeper validate [-w FORMAT] FILE|FOLDER")
+    static final class Validate implements Callable<Integer> {
+        @Unmatched
+        private final List<String> arguments = new ArrayList<>();
+
+        @Override
+        public Integer call() {
+            throw new ExternalProgram("the keeper", "keeper validate").launcherRequired(arguments);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.keeper;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/**
+ * A client for the control socket of the keeper on this host. Sends one line of JSON and reads one line of JSON. The
+ * keeper closes each connection, even if it has no answer. Stateless.
+ */
+final class KeeperSocket {
+    private static final int BUFFER = 64 * 1024;
+
+    private final Path data;
+
+    KeeperSocket(Path data) {
+        this.data = data;
+    }
+
+    /**
+     * Sends a request.
+     *
+     * @return the answer of the keeper
+     * @throws CliException if no keeper listens, or the keeper refuses the request
+     */
+    JsonObject send(JsonObject request) {
+        JsonObject answer = answer(request);
+        if (answer.has("problem")) {
+            throw new CliException(ExitCode.REFUSED, answer.get("problem").getAsString());
+        }
+        return answer;
+    }
+
+    private JsonObject answer(JsonObject request) {
+        Path socket = data.resolve("control");
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            ByteBuffer line = ByteBuffer.wrap((request + "\n").getBytes(StandardCharsets.UTF_8));
+            while (line.hasRemaining()) {
+                channel.write(line);
+            }
+            return JsonParser.parseString(readAll(channel)).getAsJsonObject();
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.UNREACHABLE,
+                    "no keeper answers at " + socket
+                            + " (expected: a running keeper, and the --data of its 'keeper run'): " + e.getMessage(),
+                    e);
+        } catch (JsonParseException | IllegalStateException e) {
+            throw new CliException(ExitCode.ERROR, "the keeper at " + socket + " did not answer; see its log", e);
+        }
+    }
+
+    private static String readAll(SocketChannel channel) throws IOException {
+        ByteArrayOutputStream answer = new ByteArrayOutputStream();
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
+        while (channel.read(buffer) >= 0) {
+            answer.write(buffer.array(), 0, buffer.position());
+            buffer.clear();
+        }
+        return answer.toString(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.services;
+
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.Converters.Target;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.context.MomentArgument;
+import dev.muster.cli.context.StopSignal;
+import dev.muster.cli.output.Durations;
+import dev.muster.cli.output.InstanceView;
+import dev.muster.cli.output.Output;
+import dev.muster.cli.output.ServiceListView;
+import dev.muster.cli.output.WriteView;
+import dev.muster.client.Change;
+import dev.muster.client.Consistency;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.LookupResult;
+import dev.muster.client.MusterClient;
+import dev.muster.client.Position;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceSummary;
+import dev.muster.client.WriteResult;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code muster services}: reads and changes services and their instances. */
+@Command(name = "services", header = "Reads and changes the list of services and their instances.")
+public final class ServicesCommand {
+    private static final String CONSISTENCY_HELP =
+            "How fresh the answer must be: linearizable, bounded=DURATION, or local: the state of the "
+                    + "node that answers. Default: linearizable";
+    private static final String AT_HELP = "Shows the state at this revision, this duration ago, or at a time such as "
+            + "2026-11-22T03:00:00Z. The retained events limit how far back.";
+
+    private final Context context;
+
+    public ServicesCommand(Context context) {
+        this.context = context;
+    }
+
+    @Command(
+            name = "ls",
+            header = "Lists the services.",
+            description = "Lists all namespaces, unless --namespace is given.")
+    int ls(
+            @Option(
+                            names = "--consistency",
+                            paramLabel = "LEVEL",
+                            defaultValue = "linearizable",
+                            description = CONSISTENCY_HELP)
+                    Consistency consistency,
+            @Option(names = "--at", paramLabel = "REVISION|10m|TIME", description = AT_HELP) @Nullable
+                    MomentArgument at) {
+        return context.withClient(client -> {
+                    String namespace = context.settings().namespace();
+                    List<ServiceSummary> services = (at == null
+                                    ? client.services(namespace, consistency)
+                                    : client.services(namespace, consistency, at.toMoment()))
+                            .toList();
+                    Output output = context.output();
+                    output.list(ServiceListView.COLUMNS, services, () -> ServiceListView.document(services));
+                    if (services.isEmpty()) {
+                        output.talk("there are no services");
+                    }
+                    return ExitCode.OK;
+                })
+                .number();
+    }
+
+    @Command(
+            name = "get",
+            header = "Shows the instances of a service.",
+            description = "Shows the instances that serve, or one instance of any status. Exits with 4 if no "
+                    + "instance has this id.")
+    int get(
+            @Parameters(paramLabel = "SERVICE[/ID]", description = "The service, or one instance of it.") Target target,
+            @Option(names = "--all", description = "Includes instances that do not serve.") boolean all,
+            @Option(
+                            names = "--consistency",
+                            paramLabel = "LEVEL",
+                            defaultValue = "linearizable",
+                            description = CONSISTENCY_HELP)
+                    Consistency consistency,
+            @Option(names = "--at", paramLabel = "REVISION|10m|TIME", description = AT_HELP) @Nullable
+                    MomentArgument at) {
+        LookupQuery query = LookupQuery.of(target.service()).id(target.id()).consistency(consistency);
+        LookupQuery lookup = all || !target.id().isEmpty() ? query.withNotServing() : query;
+        return context.withClient(client -> show(client, target, at == null ? lookup : lookup.at(at.toMoment())))
+                .number();
+    }
+
+    @Command(
+            name = "register",
+            header = "Registers an instance.",
+            customSynopsis = "muster services register [OPTIONS] --endpoint [NAME=]PROTOCOL://HOST:PORT... SERVICE/ID",
+            description = {
+                "Without --hold, the instance has no lease and stays registered until it is deregistered.",
+                "With --hold, it stays registered while this command runs. Ctrl-C deregisters it."
+            })
+    int register(
+            @Parameters(paramLabel = "SERVICE/ID", description = "The service and the id of the instance.")
+                    InstanceKey key,
+            @Mixin InstanceOptions instance,
+            @Option(names = "--hold", description = "Keeps the instance registered in a session until Ctrl-C.")
+                    boolean hold,
+            @Option(
+                            names = "--ttl",
+                            paramLabel = "DURATION",
+                            description =
+                                    "With --hold: how long the instance stays registered after this command is killed, "
+                                            + "1s to 1h. Default: 10s")
+                    @Nullable
+                    Duration ttl) {
+        ServiceInstance wanted = instance.apply(ServiceInstance.of(key));
+        if (hold) {
+            Duration sessionTtl = ttl == null ? HeldRegistration.DEFAULT_TTL : ttl;
+            return context.withClient(sessionTtl, client -> new HeldRegistration(context, client).run(wanted))
+                    .number();
+        }
+        if (ttl != null) {
+            throw new CliException(ExitCode.INVALID, "--ttl: only with --hold (without it there is no lease)");
+        }
+        return context.withClient(client -> {
+                    WriteResult result = client.writeDirect(Change.register(wanted));
+                    showRegistered(key, result);
+                    return ExitCode.OK;
+                })
+                .number();
+    }
+
+    @Command(name = "deregister", header = "Deregisters an instance.")
+    int deregister(
+            @Parameters(paramLabel = "SERVICE/ID", description = "The service and the id of the instance.")
+                    InstanceKey key,
+            @Option(
+                            names = "--incarnation",
+                            paramLabel = "NUMBER",
+                            defaultValue = "0",
+                            description = "Only this incarnation. Default: the registered one.")
+                    long incarnation) {
+        return write(new Change.Deregister(key, incarnation), "deregistered");
+    }
+
+    @Command(
+            name = "update",
+            header = "Changes the status, the weight or the metadata of an instance.",
+            description = "Values that are not given stay unchanged.")
+    int update(
+            @Parameters(paramLabel = "SERVICE/ID", description = "The service and the id of the instance.")
+                    InstanceKey key,
+            @Mixin UpdateOptions update,
+            @Option(
+                            names = "--incarnation",
+                            paramLabel = "NUMBER",
+                            defaultValue = "0",
+                            description = "Only this incarnation. Default: the registered one.")
+                    long incarnation,
+            @Option(
+                            names = "--if-revision",
+                            paramLabel = "REVISION",
+                            defaultValue = "0",
+                            description = "Only if the last change of the instance has this revision. Default: always.")
+                    long expectedRevision) {
+        return write(new Change.Update(key, update.toUpdate(), incarnation, expectedRevision), "updated");
+    }
+
+    @Command(
+            name = "watch",
+            header = "Prints each change of a service's instances.",
+            description = "Prints the current instances, and then each change until Ctrl-C. Continues with another "
+                    + "node after a failure. Several changes in quick succession may be printed as one.")
+    int watch(
+            @Parameters(paramLabel = "SERVICE", description = "The service.") String service,
+            @Option(
+                            names = "--count",
+                            paramLabel = "NUMBER",
+                            description = "Stops after this number of changes; the first list does not count.")
+                    @Nullable
+                    Long count,
+            @Option(names = "--for", paramLabel = "DURATION", description = "Stops after this time.") @Nullable
+                    Duration length) {
+        if (count != null && count < 1) {
+            throw new CliException(ExitCode.INVALID, "--count: " + count + " (expected: 1 or more)");
+        }
+        return context.withClient(client -> new ServiceWatchPrinter(context, client)
+                        .run(
+                                service,
+                                count == null ? Long.MAX_VALUE : count,
+                                length == null ? StopSignal.UNLIMITED : length))
+                .number();
+    }
+
+    private ExitCode show(MusterClient client, Target target, LookupQuery query) {
+        boolean byId = !target.id().isEmpty();
+        LookupResult result = client.lookup(query);
+        String namespace = context.settings().namespaceOrDefault();
+        if (byId && result.instances().isEmpty()) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    namespace + "/" + target.service() + "/" + target.id()
+                            + " is not registered: see with 'muster services get " + target.service()
+                            + " --all' which ones are");
+        }
+        Output output = context.output();
+        output.list(
+                InstanceView.COLUMNS,
+                result.instances(),
+                () -> InstanceView.document(namespace, target.service(), result));
+        if (output.isTable()) {
+            explain(output, namespace + "/" + target.service(), result);
+        }
+        return ExitCode.OK;
+    }
+
+    private static void explain(Output output, String service, LookupResult result) {
+        output.talk(service + " at revision "
+                + Long.toUnsignedString(result.position().revision()) + ", age " + Durations.human(result.age()));
+        if (!result.known()) {
+            output.talk("no instance is registered");
+        } else if (result.notServing() > 0) {
+            output.talk(result.notServing() + " more do not serve: show them with --all");
+        }
+        if (result.held() > 0) {
+            output.talk(result.held() + " of them ran out of time and are kept listed for now, because too many of"
+                    + " this service did at once");
+        }
+    }
+
+    private void showRegistered(InstanceKey key, WriteResult result) {
+        InstanceKey full = full(key);
+        String incarnation = Long.toUnsignedString(result.incarnation());
+        String revision = revision(result.position());
+        context.output()
+                .result(
+                        "registered " + full + ": incarnation " + incarnation + ", revision " + revision,
+                        List.of(incarnation, revision),
+                        () -> WriteView.registered(full, result.position(), result.incarnation()));
+    }
+
+    private int write(Change change, String done) {
+        return context.withClient(client -> {
+                    Position position = client.writeDirect(change).position();
+                    InstanceKey full = full(change.key());
+                    context.output()
+                            .result(
+                                    done + " " + full + ": revision " + revision(position),
+                                    List.of(revision(position)),
+                                    () -> WriteView.written(full, position));
+                    return ExitCode.OK;
+                })
+                .number();
+    }
+
+    private InstanceKey full(InstanceKey key) {
+        return InstanceKey.of(context.settings().namespaceOrDefault(), key.service(), key.id());
+    }
+
+    private static String revision(Position position) {
+        return Long.toUnsignedString(position.revision());
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.cli.context.Converters;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+final class BackupPlanTest {
+    private static final Instant NOW = Instant.parse("2026-12-22T12:00:00Z");
+
+    @ParameterizedTest
+    @CsvSource({"1s, PT1S", "30s, PT3S", "1h, PT6M", "24h, PT10M", "365d, PT10M"})
+    void retriesComeSoonButNotTooOften(String every, Duration retry) {
+        assertThat(plan(every).retry()).isEqualTo(retry);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2026-12-22T11:00:00Z, PT23H",
+        "2026-12-21T12:00:00Z, PT0S",
+        "2026-12-20T12:00:00Z, PT-24H",
+        "2031-01-01T00:00:00Z, PT0S"
+    })
+    void aBackupIsDueWhenTheNewestIsOlderThanTheInterval(Instant newest, Duration left) {
+        assertThat(plan("24h").untilDue(newest, NOW)).isEqualTo(left);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1d, 24h", "90m, 90m", "1h30s, 3630s", "1500ms, 1500ms"})
+    void theIntervalIsPassedOnUnchanged(String every, String passedOn) {
+        assertThat(plan(every).arguments()).containsExactly("--every", passedOn, "--keep", "30");
+    }
+
+    @Test
+    void aProgramMayRunForAnHourOrAnInterval() {
+        assertThat(plan("24h").programTime()).isEqualTo(Duration.ofHours(1));
+        assertThat(plan("10m").programTime()).isEqualTo(Duration.ofMinutes(10));
+    }
+
+    private static BackupPlan plan(String every) {
+        BackupPlan plan = new BackupPlan();
+        CommandLine line = new CommandLine(CommandLine.Model.CommandSpec.create()
+                .addMixin("plan", CommandLine.Model.CommandSpec.forAnnotatedObject(plan)));
+        Converters.register(line);
+        line.parseArgs("--every", every);
+        return plan;
+    }
+}

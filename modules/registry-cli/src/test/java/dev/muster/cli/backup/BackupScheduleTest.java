@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.cli.FakeAccess;
+import dev.muster.cli.Shell;
+import dev.muster.cli.Shell.Run;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.client.AccessRole;
+import dev.muster.client.AccessRule;
+import dev.muster.client.Credential;
+import dev.muster.client.Permission;
+import dev.muster.client.Principal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class BackupScheduleTest {
+    @TempDir
+    private Path folder;
+
+    private final Shell shell = new Shell();
+
+    @Test
+    void thePrincipalIsCreatedOnceAndGetsATokenEachTime() {
+        assertThat(schedule(folder, "first").exitCode()).isZero();
+        assertThat(schedule(folder, "second").exitCode()).isZero();
+
+        assertThat(shell.muster.access.principals)
+                .containsExactly(new Principal("backup", List.of("backup"), List.of()));
+        assertThat(shell.muster.access.tokens).containsExactly("backup", "backup");
+        assertThat(folder.resolve("second")).hasContent(FakeAccess.TOKEN);
+    }
+
+    @Test
+    void aPrincipalThatMayDoMoreGetsNoToken() {
+        shell.muster.access.setPrincipal("backup", List.of("backup", "operator"));
+
+        Run refused = schedule(folder, "token");
+
+        assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED.number());
+        assertThat(refused.data()).isEmpty();
+        assertThat(refused.talk()).contains("backup, operator", "'muster access grant backup backup'");
+        assertThat(shell.muster.access.tokens).isEmpty();
+        assertThat(folder.resolve("token")).doesNotExist();
+    }
+
+    @Test
+    void theCertificateOfAnOperatorIsNotHandedToTheUnit() {
+        Path tls = folder.resolve("tls");
+        assertThat(shell.run("tls", "init", "--nodes", "n1=127.0.0.1", "--dir", tls.toString())
+                        .exitCode())
+                .isZero();
+        shell.muster.access.roles.add(
+                new AccessRole("boss", List.of(new AccessRule(Set.of(Permission.OPERATE), "*", "*"))));
+        shell.muster.access.principals.add(new Principal(
+                "alice", List.of("boss"), List.of(new Credential("c", Optional.of("operator"), Optional.empty()))));
+        shell.environment.put("MUSTER_CACERT", tls + "/ca.pem");
+        shell.environment.put("MUSTER_CERT", tls + "/operator.pem");
+        shell.environment.put("MUSTER_KEY", tls + "/operator-key.pem");
+
+        Run refused = schedule(folder, "token");
+
+        assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED.number());
+        assertThat(refused.data()).isEmpty();
+        assertThat(refused.talk()).contains("operator.pem", "principal alice", "--token-file");
+        assertThat(shell.muster.access.tokens).isEmpty();
+
+        shell.environment.put("MUSTER_CERT", tls + "/n1.pem");
+        shell.environment.put("MUSTER_KEY", tls + "/n1-key.pem");
+        assertThat(schedule(folder, "token").exitCode()).isZero();
+    }
+
+    @Test
+    void openAccessIsMentioned() {
+        assertThat(schedule(folder, "first").talk()).doesNotContain("warning");
+        shell.muster.access.open = true;
+        assertThat(schedule(folder, "second").talk()).contains("warning: access is open", "'muster access restrict'");
+    }
+
+    @Test
+    void theManifestContainsAllSettings() {
+        shell.environment.put("MUSTER_ENDPOINTS", "[::1]:7440,beta:7440");
+        shell.environment.put("MUSTER_CACERT", "/tls/ca.pem");
+        shell.environment.put("MUSTER_CERT", "/tls/keeper.pem");
+        shell.environment.put("MUSTER_KEY", "/tls/keeper-key.pem");
+
+        Run run = schedule(folder, "token", "--every", "90m", "--keep", "7", "--then", "/bin/true");
+
+        assertThat(run.data()).isEqualTo("""
+                # Regular backups of the registry. "muster backup schedule" has written this file.
+                kind: technical
+                argv: [/opt/muster/bin/muster, backup, run, %1$s, --every, 90m, --keep, 7, --then, /bin/true]
+                environment:
+                  MUSTER_ENDPOINTS: "[::1]:7440,beta:7440"
+                  MUSTER_TOKEN_FILE: %1$s/token
+                  MUSTER_CACERT: /tls/ca.pem
+                  MUSTER_CERT: /tls/keeper.pem
+                  MUSTER_KEY: /tls/keeper-key.pem
+                # A second process must not use the same folder.
+                memory: {restarts: 0}
+                """.formatted(folder));
+    }
+
+    @Test
+    void pathsAreQuotedAndCannotContainVariables() throws IOException {
+        Path spaced = Files.createDirectory(folder.resolve("a, \"b\": #\u009b"));
+        assertThat(schedule(spaced, "token").data()).contains("/a, \\\"b\\\": #\\u009b\", --every, 24h");
+
+        Run refused = schedule(Files.createDirectory(folder.resolve("${host}")), "other");
+        assertThat(refused.exitCode()).isEqualTo(ExitCode.INVALID.number());
+        assertThat(refused.talk()).contains("${host}: contains ${");
+        assertThat(folder.resolve("other")).doesNotExist();
+    }
+
+    private Run schedule(Path backups, String token, String... options) {
+        List<String> command = new ArrayList<>(List.of(
+                "backup",
+                "schedule",
+                backups.toString(),
+                "--out",
+                folder.resolve(token).toString()));
+        command.addAll(List.of(options));
+        return shell.run(command.toArray(String[]::new));
+    }
+}

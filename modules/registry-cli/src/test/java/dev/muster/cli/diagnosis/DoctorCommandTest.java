@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.cli.FakeCluster;
+import dev.muster.cli.Shell;
+import dev.muster.cli.Shell.Run;
+import dev.muster.client.UnreachablePort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The nodes of these tests have addresses at which nothing listens. */
+final class DoctorCommandTest {
+    private final Shell shell = new Shell();
+
+    @Test
+    void hostWithoutANodeIsCheckedForClients() {
+        shell.muster.cluster.status.add(
+                FakeCluster.telling("a", 1, "it has not heard the leader", List.of(), List.of()));
+        Run run = shell.run("doctor");
+        assertThat(run.data().lines())
+                .contains(
+                        "problem: a does not serve: it has not heard the leader; read the log of the node; it serves as"
+                                + " soon as it hears a leader and has caught up",
+                        "note: members that are not among the endpoints were not examined: b, c; add them to `peers`, or"
+                                + " name them with --endpoints")
+                .noneMatch(line -> line.contains("data folder") || line.contains("Raft"));
+        assertThat(run.exitCode()).isEqualTo(5);
+        assertThat(shell.muster.settings).isNotNull();
+        assertThat(shell.muster.settings.discovery()).isFalse();
+    }
+
+    @Test
+    void portsOfThisHostAreCheckedByTheOtherNodes() {
+        List<UnreachablePort> ports = List.of(new UnreachablePort("a", "127.0.0.1:2", true));
+        shell.muster.cluster.status.add(FakeCluster.telling("a", 1, "", List.of(), List.of()));
+        shell.muster.cluster.status.add(FakeCluster.telling("b", 4, "", ports, List.of()));
+
+        assertThat(shell.run("doctor").data())
+                .contains("problem: b cannot reach a at 127.0.0.1:2 (Raft); open this port in the firewalls");
+    }
+
+    @Test
+    void findingsAreAvailableToScripts() {
+        shell.muster.cluster.status.add(FakeCluster.down(1));
+        assertThat(shell.run("doctor", "-w", "simple").data())
+                .contains(
+                        "problem\t127.0.0.1:1\t127.0.0.1:1 does not answer, and neither does its Raft port: connection"
+                                + " refused\tstart the node");
+        assertThat(shell.run("doctor", "-w", "json").data()).startsWith("""
+                {
+                  "healthy": false,
+                  "findings": [
+                    {
+                      "severity": "problem",
+                      "subject": "127.0.0.1:1",
+                """);
+    }
+
+    @Test
+    void configurationNamesTheNodes(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("muster.yaml");
+        Files.writeString(
+                file, "node: n1\ndata: " + folder + "/data\npeers: [n1=127.0.0.1:1]\ndisk:\n  reserve: lots\n");
+        shell.environment.put("MUSTER_ENDPOINTS", "elsewhere:7440");
+        shell.muster.cluster.status.add(FakeCluster.down(1));
+        Run run = shell.run("doctor", "--config", file.toString());
+        assertThat(run.data()).contains("problem: " + file + ": disk.reserve: lots (expected: bytes, or a number with");
+        assertThat(shell.muster.settings).isNotNull();
+        assertThat(shell.muster.settings.endpoints().addresses()).containsExactly("127.0.0.1:1");
+
+        Run missing = shell.run("doctor", "--config", folder.resolve("none").toString());
+        assertThat(missing.talk()).contains("--config: ", "there is no such file or folder");
+        assertThat(missing.exitCode()).isEqualTo(3);
+    }
+}
