@@ -4,8 +4,8 @@
 #
 #     cluster-tests/record-fixtures.sh [DISTRIBUTION LIBRARIES]
 #
-# Without arguments it records the release that this checkout has built, and the logs for the tests in registry-core.
-# DISTRIBUTION is the unpacked distribution of another release. LIBRARIES is a folder with the jars of its libraries that
+# Without arguments it records the release that this checkout has built with the profile "packages", and the logs for the tests in registry-core.
+# DISTRIBUTION is the unpacked distribution of another release, beside its Debian package. LIBRARIES is a folder with the jars of its libraries that
 # are not part of the distribution: muster-grpc, muster-shedlock, muster-spring-boot-starter, muster-spring-integration and
 # muster-testing.
 # The files go to src/test/resources/compatibility/VERSION of both modules. The tests have to be compiled before.
@@ -21,7 +21,8 @@ home=$(realpath "${1:-$(echo "$here"/../deploy/target/muster-*/)}")
 recording=$here/src/test/resources/recording
 work=$(mktemp -d)
 libraries=$(realpath "${2:-$work/libraries}")
-port=$((20000 + RANDOM % 1000 * 10))
+# Recorded data names this port, so it is none that tests use.
+port=$((7600 + RANDOM % 30 * 10))
 endpoint=127.0.0.1:$port
 export MUSTER_ENDPOINTS=$endpoint MUSTER_TIMEOUT=60s
 # Without host names, the recorded data does not contain the name of this machine.
@@ -226,6 +227,41 @@ END
   unset MUSTER_CACERT MUSTER_CERT MUSTER_KEY
 }
 
+# A node with bridges, a held lock and regular backups, and its standby site.
+record_edges() {
+  local edges=$work/edges standby=$work/standby program
+  mkdir -p "$edges/backups" "$standby"
+  start_node edges/data --eureka=on --consul=on --dns=on --xds=on
+  run BridgeAnswers "$port" >"$into/bridges.txt"
+  # shellcheck disable=SC2016 # The inner shell expands the variables.
+  start lock billing --ttl 1h -- sh -c 'echo "$MUSTER_FENCING_TOKEN" >"$0"; exec sleep 1000' "$edges/fencing-token"
+  program=$!
+  await test -s "$edges/fencing-token"
+  end KILL "$program"
+  answers edges node-edges <<'END'
+locks ls
+services get billing --all --namespace locks
+services get shop --all
+END
+  run Answers "$edges" <<<'backup run FOLDER/backups' >/dev/null
+  start backup follow "$standby/followed"
+  program=$!
+  await test -s "$standby/followed/site/contact"
+  end TERM "$program"
+  end KILL "$node"
+  cp -r "$standby/followed" "$standby/promoted"
+  muster standby promote "$standby/promoted" "$standby/promoted.backup" --yes
+  pack edges node-edges
+  pack standby standby
+  answers standby standby <<<'standby promote FOLDER/followed FOLDER/new.backup --yes'
+}
+
+# The paths in the Debian package, apart from the distribution.
+record_package() {
+  dpkg-deb --fsys-tarfile "$home"/../muster_"${into##*/}"_all.deb | tar --list |
+    sed -E '\#^\./(opt/muster/.+)?$#d; s#^\.##; s#/$##' | sort >"$into/package.txt"
+}
+
 # A keeper with two stopped units. One of them was killed and restarted before, the other one has routes.
 record_keeper() {
   local folder=$work/keeper
@@ -302,6 +338,8 @@ record_stopped_node
 record_outputs
 record_keeper
 record_restricted_node
+record_edges
+record_package
 if (($# == 0)); then
   record_core_logs
 fi

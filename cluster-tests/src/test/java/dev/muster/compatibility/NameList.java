@@ -68,7 +68,17 @@ record NameList(String file, Supplier<Set<String>> names, BiPredicate<String, Se
                     "hosts.txt",
                     HostsCommands::names,
                     NameList::contains,
-                    "Scripts call it. Keep it, with the same arguments."));
+                    "Scripts call it. Keep it, with the same arguments."),
+            new NameList(
+                    "lock-names.txt",
+                    LockNames::names,
+                    NameList::contains,
+                    "Processes of two releases exclude each other only under the same name. Keep it."),
+            new NameList(
+                    "installation.txt",
+                    InstalledFiles::names,
+                    NameList::contains,
+                    "Scripts and configurations name it. Keep it in its place."));
 
     /** Writes all lists of the release on the class path. Argument: the folder. */
     public static void main(String[] arguments) throws IOException {

@@ -6,6 +6,7 @@ import dev.muster.server.config.ServerConfig;
 import dev.muster.server.config.ServerConfigLoader;
 import dev.muster.support.PortBlock;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -20,23 +21,26 @@ final class OpenedNode implements AutoCloseable {
     }
 
     /** Starts a node with the names that {@code record-fixtures.sh} gives to its node and cluster. */
-    static OpenedNode open(Path data) throws InterruptedException {
+    static OpenedNode open(Path data, String... settings) throws InterruptedException {
         PortBlock ports = PortBlock.reserve(1);
-        ServerConfig config = ServerConfigLoader.load(
-                        List.of(
-                                "--node=n1",
-                                "--cluster=fixtures",
-                                "--data=" + data,
-                                "--peers=n1=127.0.0.1:" + ports.port(0),
-                                "--preset=local",
-                                "--disk.reserve=1MiB",
-                                // The recorded events may be years old.
-                                "--events.keep-age=87600h"),
-                        Map.of())
-                .config();
+        List<String> arguments = new ArrayList<>(List.of(
+                "--node=n1",
+                "--cluster=fixtures",
+                "--data=" + data,
+                "--peers=n1=127.0.0.1:" + ports.port(0),
+                "--preset=local",
+                "--disk.reserve=1MiB",
+                // The recorded events may be years old.
+                "--events.keep-age=87600h"));
+        arguments.addAll(List.of(settings));
+        ServerConfig config = ServerConfigLoader.load(arguments, Map.of()).config();
         return new OpenedNode(ports, MusterServer.start(config, (cause, message, why) -> {
             throw new AssertionError(message, why);
         }));
+    }
+
+    int port() {
+        return ports.port(0);
     }
 
     String endpoint() {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.compatibility;
 
+import dev.muster.cli.InProcessCli;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +18,16 @@ final class ReleasedFiles {
     private static final String LIBRARIES = System.getProperty("muster.libraries", "");
 
     private ReleasedFiles() {}
+
+    /** Returns the folder of the distribution. */
+    static Path distribution() {
+        if (!DISTRIBUTION.isEmpty()) {
+            return Path.of(DISTRIBUTION);
+        }
+        String version =
+                InProcessCli.run(Map.of(), "version", "--write-out", "simple").out();
+        return Path.of("../deploy/target/muster-" + version.strip());
+    }
 
     /** Returns the path of a file of the distribution. {@code source} is its path in this checkout. */
     static Path distributed(String name, String source) {

@@ -4,8 +4,12 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +43,18 @@ final class DebianPackageIT {
         if (debian != null) {
             debian.close();
         }
+    }
+
+    @Test
+    void containsThePathsOfEarlierReleases() throws Exception {
+        debian.install(Debian.PACKAGE);
+        List<String> recorded = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(Path.of("../cluster-tests/src/test/resources/compatibility"))) {
+            for (Path list : files.filter(file -> file.endsWith("package.txt")).toList()) {
+                recorded.addAll(Files.readAllLines(list));
+            }
+        }
+        assertThat(debian.succeeds("dpkg --listfiles muster").lines()).containsAll(recorded);
     }
 
     @Test

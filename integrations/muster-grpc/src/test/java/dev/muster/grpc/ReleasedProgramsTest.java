@@ -40,7 +40,9 @@ final class ReleasedProgramsTest {
                     "problem: NOT_FOUND",
                     "generated classes: [o2]"),
             "ChannelProgram",
-            List.of("chosen: r1", "called: 1"));
+            List.of("chosen: r1", "called: 1"),
+            "LockProgram",
+            List.of("held: true", "second: CONFLICT", "higher token: true"));
 
     @RegisterExtension
     final MusterExtension muster = new MusterExtension();

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import dev.muster.backup.Restore;
+import dev.muster.cli.InProcessCli;
+import dev.muster.cli.InProcessCli.Result;
+import dev.muster.testing.PortBlock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.naming.NamingException;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Locks, bridges, regular backups and the standby site continue with the data that an earlier release has left. */
+@Timeout(180)
+final class RecordedEdgesTest {
+    private static final String NODE = "node-edges";
+    private static final String STANDBY = "standby";
+    private static final Pattern CHANGING = Pattern.compile("revision|(.*\\.)?\\w*(Millis|Revision)");
+
+    @TempDir
+    private Path folder;
+
+    static Stream<Release> releases() {
+        return Release.all().filter(release -> release.has(NODE + ".zip"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void bridgesAnswerAsBefore(Release release) throws IOException, InterruptedException, NamingException {
+        Path files = release.unpack(NODE, folder);
+        try (OpenedNode node =
+                OpenedNode.open(files.resolve("data"), "--eureka=on", "--consul=on", "--dns=on", "--xds=on")) {
+            // A bridge refuses requests until the node has the current list.
+            Answers.of(node.endpoint(), files).to("services get web");
+            assertThat(BridgeAnswers.of(node.port()))
+                    .as("Clients depend on every line of bridges.txt of release %s. New lines are allowed.", release)
+                    .containsAll(release.lines("bridges.txt"));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void lockStaysHeldAndItsNextHolderGetsAHigherToken(Release release) throws IOException, InterruptedException {
+        Path files = release.unpack(NODE, folder);
+        long recordedToken =
+                Long.parseLong(Files.readString(files.resolve("fencing-token")).strip());
+        Path token = folder.resolve("next-token");
+        String[] job = {"lock", "billing", "--", "sh", "-c", "echo $MUSTER_FENCING_TOKEN >\"$0\"; exit 42", "" + token};
+        try (OpenedNode node = OpenedNode.open(files.resolve("data"))) {
+            Answers answers = Answers.of(node.endpoint(), files);
+            assertSameAnswers(release.answers(NODE), answers);
+            assertThat(run(node.endpoint(), job).exitCode()).isEqualTo(8);
+            assertThat(token).doesNotExist();
+
+            answers.to("services deregister --namespace locks billing/holder");
+
+            assertThat(run(node.endpoint(), job).exitCode()).isEqualTo(42);
+            assertThat(Long.parseLong(Files.readString(token).strip())).isGreaterThan(recordedToken);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void regularBackupsContinueInTheirFolder(Release release) throws IOException, InterruptedException {
+        Path files = release.unpack(NODE, folder);
+        List<Path> recorded = backups(files);
+        assertThat(recorded).hasSize(1);
+        try (OpenedNode node = OpenedNode.open(files.resolve("data"))) {
+            Answers.of(node.endpoint(), files).to("backup run FOLDER/backups --every 1s --keep 1");
+        }
+        // It deletes only backups of its own cluster.
+        assertThat(backups(files)).hasSize(1).doesNotContainAnyElementsOf(recorded);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void promotedFolderStaysClosedAndItsBackupFoundsTheCluster(Release release)
+            throws IOException, InterruptedException {
+        Path files = release.unpack(STANDBY, folder);
+        Restore.into(folder.resolve("restored"), files.resolve("promoted.backup"));
+        try (OpenedNode node = OpenedNode.open(folder.resolve("restored"))) {
+            assertThat(Answers.of(node.endpoint(), files).to("services get web").toString())
+                    .contains("web-1", "web-2");
+            Result follow = run(node.endpoint(), "backup", "follow", files.resolve("promoted") + "");
+            assertThat(follow.exitCode()).isNotZero();
+            assertThat(follow.err()).contains("was promoted");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void followedFolderCanBePromoted(Release release) throws IOException {
+        try (PortBlock unused = PortBlock.reserve(1)) {
+            Answers answers = Answers.of("127.0.0.1:" + unused.port(0), release.unpack(STANDBY, folder));
+            release.answers(STANDBY)
+                    .forEach((command, recorded) -> assertThat(JsonFieldNames.of(answers.to(command)))
+                            .containsAll(JsonFieldNames.of(recorded)));
+        }
+    }
+
+    private static void assertSameAnswers(Map<String, JsonElement> recorded, Answers answers) {
+        recorded.forEach((command, answer) -> assertThat(JsonDifferences.between(answer, answers.to(command), CHANGING))
+                .as("output of 'muster %s' compared with the recorded output", command)
+                .isEmpty());
+    }
+
+    private static Result run(String endpoint, String... arguments) {
+        return InProcessCli.run(Map.of("MUSTER_ENDPOINTS", endpoint, "MUSTER_TIMEOUT", "60s"), arguments);
+    }
+
+    private static List<Path> backups(Path files) throws IOException {
+        try (Stream<Path> all = Files.list(files.resolve("backups"))) {
+            return all.filter(file -> file.toString().endsWith(".backup")).toList();
+        }
+    }
+}
