@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # Runs the JMH benchmarks of single functions.
-#   benchmarks/micro.sh                    # all benchmarks, about ten minutes
-#   benchmarks/micro.sh Snapshot -f 1      # with arguments for JMH
+#   benchmarks/micro.sh                    # all benchmarks
+#   benchmarks/micro.sh Keyspace -f 1      # with arguments for JMH
 set -euo pipefail
 cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/.."
 
