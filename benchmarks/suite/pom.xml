@@ -27,10 +27,6 @@
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
-      <artifactId>registry-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.muster</groupId>
       <artifactId>registry-server</artifactId>
       <exclusions>
         <!-- slf4j-nop disables logging. The ZooKeeper servers use this class path, too. -->

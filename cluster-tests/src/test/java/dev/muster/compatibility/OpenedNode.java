@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.compatibility;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.muster.server.MusterServer;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.config.ServerConfigLoader;
 import dev.muster.support.PortBlock;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +26,7 @@ final class OpenedNode implements AutoCloseable {
         this.server = server;
     }
 
-    /** Starts a node with the names that {@code record-fixtures.sh} gives to its node and cluster. */
+    /** Starts a node with the names that {@code record-fixtures.sh} gives to its node and cluster, and waits until it is ready. */
     static OpenedNode open(Path data, String... settings) throws InterruptedException {
         PortBlock ports = PortBlock.reserve(1);
         List<String> arguments = new ArrayList<>(List.of(
@@ -34,9 +40,14 @@ final class OpenedNode implements AutoCloseable {
                 "--events.keep-age=87600h"));
         arguments.addAll(List.of(settings));
         ServerConfig config = ServerConfigLoader.load(arguments, Map.of()).config();
-        return new OpenedNode(ports, MusterServer.start(config, (cause, message, why) -> {
+        OpenedNode node = new OpenedNode(ports, MusterServer.start(config, (cause, message, why) -> {
             throw new AssertionError(message, why);
         }));
+        HttpRequest probe = HttpRequest.newBuilder(URI.create("http://" + node.http() + "/readyz"))
+                .build();
+        HttpClient http = HttpClient.newHttpClient();
+        await().until(() -> http.send(probe, BodyHandlers.discarding()).statusCode() == 200);
+        return node;
     }
 
     int port() {

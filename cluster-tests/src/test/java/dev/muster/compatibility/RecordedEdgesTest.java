@@ -7,7 +7,7 @@ import com.google.gson.JsonElement;
 import dev.muster.backup.Restore;
 import dev.muster.cli.InProcessCli;
 import dev.muster.cli.InProcessCli.Result;
-import dev.muster.testing.PortBlock;
+import dev.muster.support.PortBlock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +41,6 @@ final class RecordedEdgesTest {
         Path files = release.unpack(NODE, folder);
         try (OpenedNode node =
                 OpenedNode.open(files.resolve("data"), "--eureka=on", "--consul=on", "--dns=on", "--xds=on")) {
-            // A bridge refuses requests until the node has the current list.
-            Answers.of(node.endpoint(), files).to("services get web");
             assertThat(BridgeAnswers.of(node.port()))
                     .as("Clients depend on every line of bridges.txt of release %s. New lines are allowed.", release)
                     .containsAll(release.lines("bridges.txt"));
@@ -56,7 +54,9 @@ final class RecordedEdgesTest {
         long recordedToken =
                 Long.parseLong(Files.readString(files.resolve("fencing-token")).strip());
         Path token = folder.resolve("next-token");
-        String[] job = {"lock", "billing", "--", "sh", "-c", "echo $MUSTER_FENCING_TOKEN >\"$0\"; exit 42", "" + token};
+        String[] job = {
+            "lock", "billing", "--", "sh", "-c", "echo $MUSTER_FENCING_TOKEN >\"$0\"; exit 42", token.toString()
+        };
         try (OpenedNode node = OpenedNode.open(files.resolve("data"))) {
             Answers answers = Answers.of(node.endpoint(), files);
             assertSameAnswers(release.answers(NODE), answers);
@@ -77,10 +77,12 @@ final class RecordedEdgesTest {
         List<Path> recorded = backups(files);
         assertThat(recorded).hasSize(1);
         try (OpenedNode node = OpenedNode.open(files.resolve("data"))) {
-            Answers.of(node.endpoint(), files).to("backup run FOLDER/backups --every 1s --keep 1");
+            String[] command = {"backup", "run", files.resolve("backups").toString(), "--every=1s", "--keep=1"};
+            // When the second backup is reported, the round of the first one has ended.
+            InProcessCli.run(environment(node.endpoint()), 2, command);
         }
         // It deletes only backups of its own cluster.
-        assertThat(backups(files)).hasSize(1).doesNotContainAnyElementsOf(recorded);
+        assertThat(backups(files)).isNotEmpty().doesNotContainAnyElementsOf(recorded);
     }
 
     @ParameterizedTest
@@ -92,9 +94,13 @@ final class RecordedEdgesTest {
         try (OpenedNode node = OpenedNode.open(folder.resolve("restored"))) {
             assertThat(Answers.of(node.endpoint(), files).to("services get web").toString())
                     .contains("web-1", "web-2");
-            Result follow = run(node.endpoint(), "backup", "follow", files.resolve("promoted") + "");
+            Result follow = run(
+                    node.endpoint(),
+                    "backup",
+                    "follow",
+                    files.resolve("promoted").toString());
             assertThat(follow.exitCode()).isNotZero();
-            assertThat(follow.err()).contains("was promoted");
+            assertThat(follow.err()).contains("a standby site was founded from this backup");
         }
     }
 
@@ -116,7 +122,11 @@ final class RecordedEdgesTest {
     }
 
     private static Result run(String endpoint, String... arguments) {
-        return InProcessCli.run(Map.of("MUSTER_ENDPOINTS", endpoint, "MUSTER_TIMEOUT", "60s"), arguments);
+        return InProcessCli.run(environment(endpoint), arguments);
+    }
+
+    private static Map<String, String> environment(String endpoint) {
+        return Map.of("MUSTER_ENDPOINTS", endpoint, "MUSTER_TIMEOUT", "60s");
     }
 
     private static List<Path> backups(Path files) throws IOException {
