@@ -55,6 +55,7 @@
     <module>integrations/muster-testing</module>
     <module>integrations/registry-client</module>
     <module>integrations/tests/bridge-grpc-client</module>
+    <module>integrations/tests/bridge-spring-2-clients</module>
     <module>integrations/tests/bridge-spring-clients</module>
     <module>integrations/tests/bridge-spring-4-clients</module>
     <module>integrations/tests/spring-boot-4</module>

@@ -10,11 +10,18 @@ import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +32,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 final class EurekaClientsTest {
     private static final int HTTP_PORT_OFFSET = 2;
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final Pattern LEASE = Pattern.compile("\"lease\":\"?(\\d+)");
 
     @Test
     @Timeout(value = 300, unit = TimeUnit.SECONDS)
@@ -34,15 +43,7 @@ final class EurekaClientsTest {
         List<String> ports = cluster.nodes().stream()
                 .map(node -> String.valueOf(node.port() + HTTP_PORT_OFFSET))
                 .toList();
-        String urls = ports.stream()
-                .map(port -> "http://127.0.0.1:" + port + "/eureka/")
-                .collect(Collectors.joining(","));
-        List<String> settings = List.of(
-                "--spring.cloud.consul.enabled=false",
-                "--eureka.client.service-url.defaultZone=" + urls,
-                "--eureka.client.registry-fetch-interval-seconds=1",
-                "--eureka.instance.lease-renewal-interval-in-seconds=1",
-                "--eureka.instance.hostname=127.0.0.1");
+        List<String> settings = springSettings(cluster);
         Path folder = cluster.folder();
         List<String> node = new ArrayList<>(List.of("node", "src/test/resources/clients/eureka.js"));
         node.addAll(ports);
@@ -76,6 +77,57 @@ final class EurekaClientsTest {
         for (String service : List.of("boot-3", "boot-4", "js-app")) {
             assertThat(muster.lookup(service).instances()).as(service).hasSize(1);
         }
+    }
+
+    /** The client of Spring Boot 2 parses each body as an instance before it looks at the status. */
+    @Test
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
+    void anApplicationWithSpringBoot2RegistersAgainAfterItsLeaseIsLost(TestCluster cluster) throws Exception {
+        ForeignProgram application = cluster.closedWithCluster(
+                ForeignProgram.startSpring(2, cluster.folder(), "boot-2", springSettings(cluster)));
+        application.awaitKnown(List.of("boot-2/127.0.0.1:"));
+        TestNode node = cluster.awaitLeader();
+        List<String> lost = leases(node, "boot-2");
+        assertThat(lost).hasSize(1);
+
+        var unused = call(node, "DELETE", "/v1/leases/" + lost.get(0));
+
+        await("the instance is listed with a new lease")
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(
+                        () -> assertThat(leases(node, "boot-2")).hasSize(1).isNotEqualTo(lost));
+    }
+
+    private static List<String> springSettings(TestCluster cluster) {
+        String urls =
+                cluster.nodes().stream().map(node -> url(node, "/eureka/")).collect(Collectors.joining(","));
+        return List.of(
+                "--spring.cloud.consul.enabled=false",
+                "--eureka.client.service-url.defaultZone=" + urls,
+                "--eureka.client.registry-fetch-interval-seconds=1",
+                "--eureka.instance.lease-renewal-interval-in-seconds=1",
+                "--eureka.instance.hostname=127.0.0.1");
+    }
+
+    private static List<String> leases(TestNode node, String service) throws IOException, InterruptedException {
+        return LEASE.matcher(call(node, "GET", "/v1/services/" + service))
+                .results()
+                .map(lease -> lease.group(1))
+                .toList();
+    }
+
+    private static String call(TestNode node, String method, String path) throws IOException, InterruptedException {
+        HttpResponse<String> response = HTTP.send(
+                HttpRequest.newBuilder(URI.create(url(node, path)))
+                        .method(method, BodyPublishers.noBody())
+                        .build(),
+                BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
+    }
+
+    private static String url(TestNode node, String path) {
+        return "http://127.0.0.1:" + (node.port() + HTTP_PORT_OFFSET) + path;
     }
 
     private static void register(MusterClient muster, String service, List<String> known) {

@@ -50,7 +50,7 @@ final class ForeignProgram implements AutoCloseable {
         }
     }
 
-    /** Starts the application with Spring Boot 3 or 4. */
+    /** Starts the application with Spring Boot 2, 3 or 4. */
     static ForeignProgram startSpring(int version, Path folder, String name, List<String> arguments) {
         try {
             Path module = version == 3 ? SPRING : SPRING.resolveSibling("bridge-spring-" + version + "-clients");

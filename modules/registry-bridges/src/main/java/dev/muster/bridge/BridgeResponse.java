@@ -12,6 +12,7 @@ import java.util.Map;
  */
 public record BridgeResponse(int status, String contentType, ByteString body, Map<String, String> headers) {
     public static final String JSON = "application/json";
+    public static final String TEXT = "text/plain; charset=utf-8";
 
     /** Copies the map. */
     public BridgeResponse {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge;
 
-import dev.muster.v1.Reason;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A bridge for clients that use HTTP. Thread-safe; no method blocks. */
@@ -16,8 +14,11 @@ public interface HttpBridge {
      */
     CompletableFuture<BridgeResponse> answer(BridgeRequest request);
 
-    /** Returns the headers that clients expect in the response for an error. */
-    default Map<String, String> errorHeaders(Reason reason) {
-        return Map.of();
-    }
+    /**
+     * Returns the response for a request that has failed, in the form that clients of the other registry expect.
+     *
+     * @param status the HTTP status code
+     * @param reason says what was wrong; may contain any text of the request
+     */
+    BridgeResponse error(BridgeRequest request, int status, String reason);
 }

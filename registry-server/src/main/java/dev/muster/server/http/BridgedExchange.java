@@ -30,19 +30,24 @@ final class BridgedExchange implements BridgeRequest {
     }
 
     static void answer(HttpBridge bridge, Exchange exchange, LocalClients clients) {
-        CompletableFuture<BridgeResponse> answer = start(bridge, new BridgedExchange(exchange, clients));
+        BridgeRequest request = new BridgedExchange(exchange, clients);
+        CompletableFuture<BridgeResponse> answer = start(bridge, request);
         exchange.whenCancelled(() -> answer.cancel(false));
         var unused = answer.whenComplete((response, failure) -> {
             if (failure == null) {
-                exchange.respond(new Response(
-                        HttpResponseStatus.valueOf(response.status()),
-                        response.contentType(),
-                        response.body(),
-                        response.headers()));
+                exchange.respond(response(response));
             } else if (!answer.isCancelled()) {
-                exchange.respond(error(bridge, failure));
+                exchange.respond(error(bridge, request, failure));
             }
         });
+    }
+
+    private static Response response(BridgeResponse response) {
+        return new Response(
+                HttpResponseStatus.valueOf(response.status()),
+                response.contentType(),
+                response.body(),
+                response.headers());
     }
 
     private static CompletableFuture<BridgeResponse> start(HttpBridge bridge, BridgeRequest request) {
@@ -53,14 +58,15 @@ final class BridgedExchange implements BridgeRequest {
         }
     }
 
-    private static Response error(HttpBridge bridge, Throwable failure) {
+    /** The status, and headers such as Retry-After, are those of the HTTP API. The bridge decides on the form. */
+    private static Response error(HttpBridge bridge, BridgeRequest request, Throwable failure) {
         dev.muster.v1.Error error = Statuses.error(failure);
         if (error.getReason() == Reason.REASON_INTERNAL) {
             FAULTS.log(failure);
         }
-        Response response = ErrorBody.of(error);
-        for (Map.Entry<String, String> header :
-                bridge.errorHeaders(error.getReason()).entrySet()) {
+        Response own = ErrorBody.of(error);
+        Response response = response(bridge.error(request, own.status().code(), ErrorText.of(error)));
+        for (Map.Entry<String, String> header : own.headers().entrySet()) {
             response = response.withHeader(header.getKey(), header.getValue());
         }
         return response;

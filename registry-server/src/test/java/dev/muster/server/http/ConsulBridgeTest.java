@@ -171,6 +171,9 @@ final class ConsulBridgeTest {
         HttpResponse<String> response = port.send(method, path, "");
         assertThat(response.statusCode()).isEqualTo(501);
         assertThat(response.headers().map()).containsKeys(HEADERS);
-        assertThat(response.body()).contains("programs can only read services here");
+        assertThat(response.headers().firstValue("content-type")).contains("text/plain; charset=utf-8");
+        assertThat(response.body())
+                .isEqualTo(method + " " + path + " is a call of Consul that this registry does not support;"
+                        + " programs can only read services here");
     }
 }

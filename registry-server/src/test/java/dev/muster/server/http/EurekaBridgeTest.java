@@ -28,6 +28,7 @@ final class EurekaBridgeTest {
     private static final String APP = "/eureka/apps/ORDERS";
     private static final String INSTANCE = APP + "/h1:orders:8080";
     private static final String NATIVE = "/v1/services/orders/h1:orders:8080";
+    private static final String REASON = "x-muster-error";
 
     private BridgedPort port;
 
@@ -360,30 +361,58 @@ final class EurekaBridgeTest {
         }
     }
 
+    /** Eureka explains a refused registration in plain text, and clients log it. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "400 | POST | apps/A | {",
-                "400 | POST | apps/A | {\"instance\":[]}",
-                "400 | POST | apps/A | {\"instance\":{}}",
-                "400 | POST | apps/A | {\"instance\":{\"hostName\":\"h\"}}",
-                "400 | POST | apps/A | {\"instance\":{\"hostName\":\"h\",\"port\":{\"$\":\"x\",\"@enabled\":true}}}",
-                "400 | POST | apps/A | {\"instance\":{\"hostName\":\"h\",\"port\":{\"$\":0,\"@enabled\":true}}}",
-                "400 | POST | apps/A |"
-                        + " {\"instance\":{\"hostName\":\"h\",\"port\":{\"$\":1,\"@enabled\":true},\"status\":\"X\"}}",
-                "400 | POST | apps/a%20b | {\"instance\":{\"hostName\":\"h\",\"port\":{\"$\":1,\"@enabled\":true}}}",
-                "400 | PUT | apps/A/B?lastDirtyTimestamp=x | ''",
-                "400 | PUT | apps/A/B/status?value=x | ''",
-                "404 | GET | apps/A | ''",
-                "404 | GET | apps/A/B | ''",
-                "501 | GET | vips/a | ''",
-                "501 | PUT | apps | ''",
-            })
-    void otherRequestsAreRefusedWithAReason(int status, String method, String path, String body) {
-        HttpResponse<String> response = port.send(method, "/eureka/" + path, body);
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-        assertThat(response.body()).contains("message");
+    @CsvSource(delimiter = '|', textBlock = """
+            A     | {                             | body: "{" (expected: a JSON object: {"instance": {...}})
+            A     | {"instance":[]}               | body: "{"instance":[]}" (expected: a JSON object: {"instance": {...}})
+            A     | {"instance":{}}               | instance.instanceId: "" (expected: an id that no other instance has)
+            A     | {"instance":{"hostName":"h"}} | port: "none" (expected: a port with "@enabled": "true")
+            A     | {"instance":{"hostName":"h","port":{"$":"x","@enabled":true}}} | port: "x" (expected: a number)
+            A     | {"instance":{"hostName":"h","port":{"$":0,"@enabled":true}}} | endpoints[0].port: 0 (expected: 1 to 65535)
+            A     | {"instance":{"hostName":"h","port":{"$":1,"@enabled":true},"status":"X"}} \
+                  | status: "X" (expected: UP, DOWN, STARTING, OUT_OF_SERVICE or UNKNOWN)
+            a%20b | {"instance":{"hostName":"h","port":{"$":1,"@enabled":true}}} \
+                  | service: "a b" (expected: 1 to 128 letters, digits, '.', '_', '-', begins and ends with a letter or digit, no '..')
+            """)
+    void anInvalidRegistrationIsRefusedWithAText(String application, String body, String reason) {
+        HttpResponse<String> response = port.send("POST", "/eureka/apps/" + application, body);
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).isEqualTo(reason);
+        assertThat(response.headers().firstValue("content-type")).contains("text/plain; charset=utf-8");
+        assertThat(response.headers().firstValue(REASON)).contains(reason);
+    }
+
+    /** Clients parse any body of these responses as an instance or a list, and fail before they look at the status. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            400 | PUT    | apps/A/B?lastDirtyTimestamp=x      | lastDirtyTimestamp: "x" (expected: milliseconds since 1970)
+            400 | PUT    | apps/A/B?lastDirtyTimestamp=%C3%A4 | lastDirtyTimestamp: "\\u00e4" (expected: milliseconds since 1970)
+            400 | PUT    | apps/A/B/status?value=x | status: "x" (expected: UP, DOWN, STARTING, OUT_OF_SERVICE or UNKNOWN)
+            404 | GET    | apps/A                  | service default/a has no instances
+            404 | GET    | apps/A/B                | instance default/a/B is not registered
+            404 | PUT    | apps/A/B                | instance default/a/B is not registered
+            404 | DELETE | apps/A/B                | instance default/a/B is not registered
+            501 | GET    | vips/a | GET /eureka/vips/a is a call of Eureka that this registry does not support \
+            (expected: apps, apps/delta, apps/APP, apps/APP/ID or apps/APP/ID/status)
+            501 | PUT    | apps   | PUT /eureka/apps is a call of Eureka that this registry does not support \
+            (expected: apps, apps/delta, apps/APP, apps/APP/ID or apps/APP/ID/status)
+            """)
+    void otherRequestsAreRefusedWithAReason(int status, String method, String path, String reason) {
+        HttpResponse<String> response = port.send(method, "/eureka/" + path, "");
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.body()).isEmpty();
+        assertThat(response.headers().firstValue(REASON)).contains(reason);
+    }
+
+    /** Clients and proxies limit the size of headers. */
+    @Test
+    void aLongReasonIsShortened() {
+        HttpResponse<String> response = port.send("GET", "/eureka/" + "x".repeat(2_000), "");
+        assertThat(response.headers().firstValue(REASON).orElseThrow())
+                .hasSize(500)
+                .startsWith("GET /eureka/xxx")
+                .endsWith("x...");
     }
 
     @Test

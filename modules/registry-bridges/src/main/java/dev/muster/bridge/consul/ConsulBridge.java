@@ -60,6 +60,8 @@ public final class ConsulBridge implements HttpBridge {
     /** Some programs read it to find out what the server can do. */
     private static final String VERSION = "1.22.0";
 
+    private static final int TOO_MANY_REQUESTS = 429;
+
     private final Changes changes;
     private final Renderer renderer = new Renderer();
     private final TextCache texts = new TextCache();
@@ -119,12 +121,16 @@ public final class ConsulBridge implements HttpBridge {
     }
 
     /**
-     * The index of an error is the lowest one, so that a client that goes on with it reads the list again. The client for Python does not
-     * know the status of a limit, and with an index it would take the error for a list.
+     * Consul explains errors in plain text. The index of an error is the lowest one, so that a client that goes on with it reads the
+     * list again. The client for Python does not know the status of a limit, and with an index it would take the error for a list.
      */
     @Override
-    public Map<String, String> errorHeaders(Reason reason) {
-        return reason == Reason.REASON_LIMIT ? Map.of() : headers(ConsulLists.LOWEST_INDEX);
+    public BridgeResponse error(BridgeRequest request, int status, String reason) {
+        return new BridgeResponse(
+                status,
+                BridgeResponse.TEXT,
+                ByteString.copyFromUtf8(reason),
+                status == TOO_MANY_REQUESTS ? Map.of() : headers(ConsulLists.LOWEST_INDEX));
     }
 
     /** Clients without a token may send an empty one. */

@@ -2,6 +2,7 @@
 package dev.muster.bridge.eureka;
 
 import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.bridge.BridgeResponse;
@@ -25,6 +26,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class EurekaBridge implements HttpBridge {
     private static final String BASE = "/eureka";
+    private static final String REASON_HEADER = "x-muster-error";
+    private static final int MAX_REASON_CHARS = 500;
+    private static final String OMISSION = "...";
 
     private final EurekaLists lists = new EurekaLists(System::nanoTime);
 
@@ -63,6 +67,23 @@ public final class EurekaBridge implements HttpBridge {
                                 + " is a call of Eureka that this registry does not support (expected: apps,"
                                 + " apps/delta, apps/APP, apps/APP/ID or apps/APP/ID/status)");
         };
+    }
+
+    /**
+     * Only a refused registration has a body, as in Eureka. Java clients parse the body of other responses as an instance or a list
+     * before they look at the status: with a body, they would miss the 404 that tells them to register again.
+     */
+    @Override
+    public BridgeResponse error(BridgeRequest request, int status, String reason) {
+        ByteString body = request.method().equals("POST") ? ByteString.copyFromUtf8(reason) : ByteString.EMPTY;
+        return new BridgeResponse(status, BridgeResponse.TEXT, body, Map.of(REASON_HEADER, headerValue(reason)));
+    }
+
+    private static String headerValue(String text) {
+        String ascii = text.replaceAll("[^ -~]", "?").strip();
+        return ascii.length() <= MAX_REASON_CHARS
+                ? ascii
+                : ascii.substring(0, MAX_REASON_CHARS - OMISSION.length()) + OMISSION;
     }
 
     private CompletableFuture<BridgeResponse> list(BridgeRequest request, BridgeCaller caller, EurekaPath path) {
