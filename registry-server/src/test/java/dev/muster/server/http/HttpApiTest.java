@@ -16,9 +16,11 @@ import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.rpc.TestNode;
 import dev.muster.server.task.FakeEventLoop;
 import dev.muster.server.tls.NodeTls;
+import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -346,6 +348,29 @@ final class HttpApiTest {
                         .get("message")
                         .getAsString())
                 .contains("\"1;wait=1s\"");
+    }
+
+    @Test
+    void aConnectionServesOneRequestAfterTheOtherWhereverTheyAreSplit() throws IOException {
+        byte[] request = "POST /v1/leases HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+                .concat("Content-Length: 19\r\n\r\n{\"ttlMillis\":60000}")
+                .getBytes(StandardCharsets.US_ASCII);
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
+            socket.setSoTimeout(Hang.MILLIS);
+            socket.setTcpNoDelay(true);
+            BufferedReader responses =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+            for (int split = 0; split < request.length; split += 3) {
+                socket.getOutputStream().write(request, 0, split);
+                assertThat(raw("GET /v1/nothing", "Host: localhost"))
+                        .as("the port serves others in the meantime")
+                        .startsWith("HTTP/1.1 404");
+                socket.getOutputStream().write(request, split, request.length - split);
+
+                assertThat(responses.lines().takeWhile(line -> !line.isEmpty())).startsWith("HTTP/1.1 200 OK");
+                assertThat(responses.readLine()).contains("\"lease\":");
+            }
+        }
     }
 
     @Test

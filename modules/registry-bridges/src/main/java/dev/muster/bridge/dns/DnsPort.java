@@ -22,12 +22,13 @@ import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
-import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -145,13 +146,18 @@ public final class DnsPort implements AutoCloseable {
                             new ReadTimeoutHandler(IDLE_SECONDS),
                             new LengthFieldBasedFrameDecoder(MAX_QUERY_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES),
                             new LengthFieldPrepender(LENGTH_BYTES),
-                            new FlowControlHandler(),
                             new Queries());
         }
     }
 
-    /** Reads the next query of a connection when the response to the last one was sent, so that no responses pile up. */
+    /**
+     * Answers the queries of a connection one at a time, and reads only when all are answered. So a client that takes no responses
+     * occupies one response, and the queries of one read.
+     */
     private final class Queries extends SimpleChannelInboundHandler<ByteBuf> {
+        private final Queue<byte[]> waiting = new ArrayDeque<>();
+        private boolean sending;
+
         @Override
         public void channelActive(ChannelHandlerContext context) {
             context.read();
@@ -159,13 +165,38 @@ public final class DnsPort implements AutoCloseable {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
-            InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
-            Optional<byte[]> response = responder.overTcp(ByteBufUtil.getBytes(query), host(client));
-            if (response.isPresent()) {
-                context.writeAndFlush(Unpooled.wrappedBuffer(response.get())).addListener(sent -> context.read());
-            } else {
-                var unused = context.close();
+            waiting.add(ByteBufUtil.getBytes(query));
+        }
+
+        /** Follows each read, also one that has brought no complete query. */
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            if (!sending) {
+                answerOrRead(context);
             }
+        }
+
+        private void answerOrRead(ChannelHandlerContext context) {
+            byte[] query = waiting.poll();
+            sending = query != null;
+            if (query == null) {
+                context.read();
+                return;
+            }
+            InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
+            Optional<byte[]> response = responder.overTcp(query, host(client));
+            if (response.isEmpty()) {
+                var unused = context.close();
+                return;
+            }
+            context.writeAndFlush(Unpooled.wrappedBuffer(response.get())).addListener(sent -> {
+                if (sent.isSuccess()) {
+                    // As a new task, so that other clients get their turn.
+                    context.executor().execute(() -> answerOrRead(context));
+                } else {
+                    exceptionCaught(context, sent.cause());
+                }
+            });
         }
 
         @Override

@@ -13,7 +13,6 @@ import io.netty.handler.codec.dns.DnsRawRecord;
 import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsSection;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -76,20 +75,48 @@ final class DnsClient {
 
     /** Sends several queries at once over one connection. */
     List<Answer> tcp(byte[]... queries) throws IOException {
-        try (Socket socket = new Socket()) {
-            socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.connect(server, TIMEOUT_MILLIS);
-            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+        try (Connection connection = connect()) {
             for (byte[] query : queries) {
-                out.writeShort(query.length);
-                out.write(query);
+                connection.send(framed(query));
             }
-            DataInputStream in = new DataInputStream(socket.getInputStream());
             List<Answer> answers = new ArrayList<>();
             for (int i = 0; i < queries.length; i++) {
-                answers.add(decode(in.readNBytes(in.readUnsignedShort())));
+                answers.add(connection.receive());
             }
             return answers;
+        }
+    }
+
+    /** Returns a query as it is sent over TCP, after its length. */
+    static byte[] framed(byte[] query) {
+        return ByteBuffer.allocate(Short.BYTES + query.length)
+                .putShort((short) query.length)
+                .put(query)
+                .array();
+    }
+
+    Connection connect() throws IOException {
+        Socket socket = new Socket();
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setTcpNoDelay(true);
+        socket.connect(server, TIMEOUT_MILLIS);
+        return new Connection(socket);
+    }
+
+    /** A TCP connection to the name server. */
+    record Connection(Socket socket) implements AutoCloseable {
+        void send(byte[] bytes) throws IOException {
+            socket.getOutputStream().write(bytes);
+        }
+
+        Answer receive() throws IOException {
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            return decode(in.readNBytes(in.readUnsignedShort()));
+        }
+
+        @Override
+        public void close() throws IOException {
+            socket.close();
         }
     }
 

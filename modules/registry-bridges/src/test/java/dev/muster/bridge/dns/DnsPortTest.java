@@ -21,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -244,6 +245,51 @@ final class DnsPortTest {
     }
 
     @Test
+    void aConnectionServesOneQueryAfterTheOther() throws IOException {
+        byte[] query = DnsClient.framed(DnsClient.query("orders.service.muster", RecordType.A, 0, 0));
+        try (DnsClient.Connection connection = client.connect()) {
+            for (int i = 0; i < 3; i++) {
+                connection.send(query);
+                assertThat(connection.receive().answers()).containsExactly("A 10.0.0.5");
+                awaitRead();
+            }
+        }
+    }
+
+    @Test
+    void aQueryMayBeSplitAtAnyByte() throws IOException {
+        byte[] query = DnsClient.framed(DnsClient.query("orders.service.muster", RecordType.A, 0, 0));
+        try (DnsClient.Connection connection = client.connect()) {
+            for (int split = 1; split < query.length; split++) {
+                connection.send(Arrays.copyOf(query, split));
+                awaitRead();
+                connection.send(Arrays.copyOfRange(query, split, query.length));
+                assertThat(connection.receive().answers()).containsExactly("A 10.0.0.5");
+            }
+        }
+    }
+
+    @Test
+    void aClientThatHasStoppedSendingGetsAllAnswers() throws IOException {
+        byte[] query = DnsClient.framed(DnsClient.query("orders.service.muster", RecordType.A, 0, 0));
+        int count = 1_000;
+        try (DnsClient.Connection connection = client.connect()) {
+            for (int i = 0; i < count; i++) {
+                connection.send(query);
+            }
+            connection.socket().shutdownOutput();
+            for (int i = 0; i < count; i++) {
+                assertThat(connection.receive().answers()).containsExactly("A 10.0.0.5");
+            }
+        }
+    }
+
+    /** The port has one thread. When it has answered a later connection, it has read what was sent before. */
+    private void awaitRead() throws IOException {
+        assertThat(client.tcp(DnsClient.query("muster", RecordType.A, 0, 0))).hasSize(1);
+    }
+
+    @Test
     void anUnknownVersionOfTheExtensionIsReported() throws IOException {
         byte[] query = DnsClient.query("orders.service.muster", RecordType.A, 0, 1_232);
         query[query.length - 5] = 1;
@@ -267,7 +313,7 @@ final class DnsPortTest {
                 message[random.nextInt(message.length)] = (byte) random.nextInt();
             }
             Optional<byte[]> response = responder.overUdp(
-                    i % 2 == 0 ? message : java.util.Arrays.copyOf(message, random.nextInt(message.length)), "::1");
+                    i % 2 == 0 ? message : Arrays.copyOf(message, random.nextInt(message.length)), "::1");
             response.ifPresent(bytes -> assertThat(bytes.length).isBetween(12, 1_232));
             assertThat(response.isPresent() && message[2] < 0).isFalse();
         }
