@@ -13,8 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Calls the standard gRPC health service. Each call opens its own plaintext connection. Both messages have a single
@@ -38,10 +36,10 @@ final class GrpcHealth {
     private GrpcHealth() {}
 
     /**
-     * Whether the server reports the service as SERVING before the timeout. An empty service name means the whole
-     * server.
+     * Whether the server reports the service as SERVING. An empty service name means the whole server. Waits until the answer
+     * arrives or the thread is interrupted.
      */
-    static boolean isServing(String host, int port, String service, Duration timeout) {
+    static boolean isServing(String host, int port, String service) {
         String address = (host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]") + ":" + port;
         ManagedChannel channel = NettyChannelBuilder.forTarget(HostResolver.target(address, 0))
                 .usePlaintext()
@@ -49,11 +47,7 @@ final class GrpcHealth {
                 .disableServiceConfigLookUp()
                 .build();
         try {
-            byte[] answer = ClientCalls.blockingUnaryCall(
-                    channel,
-                    CHECK,
-                    CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS),
-                    request(service));
+            byte[] answer = ClientCalls.blockingUnaryCall(channel, CHECK, CallOptions.DEFAULT, request(service));
             return answer.length >= 2 && answer[0] == STATUS && answer[1] == SERVING;
         } catch (StatusRuntimeException e) {
             return false;

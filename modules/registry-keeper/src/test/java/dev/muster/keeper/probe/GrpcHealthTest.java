@@ -98,7 +98,8 @@ final class GrpcHealthTest {
     @Test
     void serverThatDoesNotAnswerIsANoWhenItsTimeIsOver() throws IOException {
         try (ServerSocket silent = new ServerSocket(0)) {
-            assertThat(GrpcHealth.isServing("127.0.0.1", silent.getLocalPort(), "", Duration.ofMillis(200)))
+            Target target = new Target.Grpc("127.0.0.1", "" + silent.getLocalPort(), "");
+            assertThat(prober.probe(target, Map.of(), Duration.ofMillis(200)).join())
                     .isFalse();
         }
     }
