@@ -2,6 +2,7 @@
 package dev.muster.grpc;
 
 import dev.muster.client.MusterClient;
+import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
 import dev.muster.tls.TlsFiles;
 import io.grpc.NameResolver;
@@ -10,7 +11,9 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +59,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class MusterNameResolverProvider extends NameResolverProvider {
+    private static final Logger LOG = Logger.getLogger(MusterNameResolverProvider.class.getName());
+
     private static final String SCHEME = "muster";
 
     /**
@@ -160,9 +165,11 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
                                         : Arrays.stream(endpoints.split(",", -1))
                                                 .map(String::strip)
                                                 .toArray(String[]::new));
-                TlsFiles.parse(variable("MUSTER_CACERT"), variable("MUSTER_CERT"), variable("MUSTER_KEY"))
-                        .ifPresent(builder::tls);
-                TokenFile.find("", System.getenv()).ifPresent(builder::token);
+                Optional<TlsFiles> tls =
+                        TlsFiles.parse(variable("MUSTER_CACERT"), variable("MUSTER_CERT"), variable("MUSTER_KEY"));
+                tls.ifPresent(builder::tls);
+                tls.flatMap(TlsFiles::key).flatMap(SecretFile::warning).ifPresent(LOG::warning);
+                TokenFile.find("", System.getenv(), LOG::warning).ifPresent(builder::token);
                 client = builder.connect();
             }
             return client;

@@ -2,15 +2,21 @@
 package dev.muster.spring;
 
 import dev.muster.client.MusterClient;
+import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
 import dev.muster.tls.TlsFiles;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /** Creates the client from the properties of an application. Stateless. */
 public final class ConfiguredClient {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredClient.class);
+
     private ConfiguredClient() {}
 
     /**
@@ -40,11 +46,14 @@ public final class ConfiguredClient {
                 .requestTimeout(properties.requestTimeout());
         MusterProperties.Tls tls = properties.tls();
         TlsFiles.parse(tls.ca(), tls.cert(), tls.key()).ifPresent(builder::tls);
+        if (!tls.key().isEmpty()) {
+            SecretFile.warning(Path.of(tls.key())).ifPresent(LOG::warn);
+        }
         if (properties.cacheFolder() != null) {
             builder.diskCache(properties.cacheFolder());
         }
         if (properties.tokenFile() != null) {
-            builder.token(TokenFile.open(properties.tokenFile(), System::nanoTime));
+            builder.token(TokenFile.open(properties.tokenFile(), System::nanoTime, LOG::warn));
         } else if (properties.token() != null && !properties.token().isBlank()) {
             builder.token(properties.token().strip());
         }

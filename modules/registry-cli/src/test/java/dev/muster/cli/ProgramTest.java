@@ -17,6 +17,7 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +167,18 @@ final class ProgramTest {
         assertThat(run.exitCode()).isEqualTo(3);
         assertThat(run.data()).isEmpty();
         assertThat(shell.muster.asked).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"r--r-----, 0", "rw--w--w-, 1"})
+    void tokenFileIsUsedWithAtMostOneWarning(String mode, int warnings, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("token"), "muster_abc");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
+        Run run = shell.run("services", "ls", "--token-file", file.toString());
+        assertThat(run.exitCode()).as(run.talk()).isZero();
+        assertThat(run.talk().lines())
+                .filteredOn(line -> line.startsWith("warning: " + file + ": other users can change this secret"))
+                .hasSize(warnings);
     }
 
     @Test

@@ -2,14 +2,10 @@
 package dev.muster.config;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -37,13 +33,15 @@ public final class TokenFile implements Supplier<String> {
      * {@code MUSTER_TOKEN}. No command line contains a token, because other users can see it.
      *
      * @param file takes precedence over both variables; empty for none
+     * @param warnings see {@link #open}
      * @return nothing if the program has no token
      * @throws IllegalArgumentException if the file is unusable
      */
-    public static Optional<Supplier<String>> find(String file, Map<String, String> environment) {
+    public static Optional<Supplier<String>> find(
+            String file, Map<String, String> environment, Consumer<String> warnings) {
         String path = file.isEmpty() ? environment.getOrDefault("MUSTER_TOKEN_FILE", "") : file;
         if (!path.isEmpty()) {
-            return Optional.of(open(Path.of(path), System::nanoTime));
+            return Optional.of(open(Path.of(path), System::nanoTime, warnings));
         }
         String token = environment.getOrDefault("MUSTER_TOKEN", "").strip();
         return token.isEmpty() ? Optional.empty() : Optional.of(() -> token);
@@ -53,10 +51,18 @@ public final class TokenFile implements Supplier<String> {
      * Reads the file.
      *
      * @param nanos a monotonic clock
-     * @throws IllegalArgumentException if the file cannot be read, is empty, or is accessible to other users
+     * @param warnings is told if the file is used although it breaks the {@linkplain SecretFile rule for secrets}
+     * @throws IllegalArgumentException if the file cannot be read or is empty, or if every user can read it. That is only a warning
+     *     on a read-only mount: Kubernetes mounts secrets with mode 0644 by default.
      */
-    public static TokenFile open(Path file, LongSupplier nanos) {
-        return new TokenFile(file, nanos, read(file));
+    public static TokenFile open(Path file, LongSupplier nanos, Consumer<String> warnings) {
+        return open(secret(file), nanos, warnings);
+    }
+
+    static TokenFile open(SecretFile file, LongSupplier nanos, Consumer<String> warnings) {
+        TokenFile opened = new TokenFile(file.path(), nanos, read(file));
+        file.violation().ifPresent(warnings);
+        return opened;
     }
 
     @Override
@@ -64,7 +70,7 @@ public final class TokenFile implements Supplier<String> {
         if (nanos.getAsLong() - readAt > REFRESH_NANOS) {
             readAt = nanos.getAsLong();
             try {
-                token = read(file);
+                token = read(secret(file));
             } catch (IllegalArgumentException unusable) {
                 // Somebody may be writing the file. The registry decides whether the last token is still valid.
             }
@@ -72,26 +78,26 @@ public final class TokenFile implements Supplier<String> {
         return token;
     }
 
-    private static String read(Path file) {
+    private static SecretFile secret(Path file) {
         try {
-            PosixFileAttributeView view =
-                    Files.getFileAttributeView(file, PosixFileAttributeView.class, new LinkOption[0]);
-            Set<PosixFilePermission> permissions =
-                    view == null ? Set.of() : view.readAttributes().permissions();
-            if (permissions.contains(PosixFilePermission.GROUP_READ)
-                    || permissions.contains(PosixFilePermission.OTHERS_READ)) {
-                throw new IllegalArgumentException(
-                        file + ": other users can read this token (expected: mode 0600); run 'chmod 600 " + file + "'");
-            }
-            String token = TextFile.read(file).strip();
+            return SecretFile.of(file);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(file + ": " + FileProblem.reason(e), e);
+        }
+    }
+
+    private static String read(SecretFile file) {
+        if (file.isPublic() && !file.onReadOnlyMount()) {
+            throw new IllegalArgumentException(file.violation().orElseThrow());
+        }
+        try {
+            String token = TextFile.read(file.path()).strip();
             if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-                throw new IllegalArgumentException(file + ": no token (expected: one line with the token)");
+                throw new IllegalArgumentException(file.path() + ": no token (expected: one line with the token)");
             }
             return token;
         } catch (UnreadableFileException e) {
-            throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(file + ": " + FileProblem.reason(e), e);
+            throw new IllegalArgumentException(file.path() + ": " + e.getMessage(), e);
         }
     }
 }

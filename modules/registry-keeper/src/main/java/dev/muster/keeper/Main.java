@@ -56,7 +56,8 @@ public final class Main {
                     arguments.stream()
                             .filter(word -> !word.equals(Daemon.DAEMON_OPTION) && !word.equals(Daemon.WATCHED_OPTION))
                             .toList(),
-                    System.getenv());
+                    System.getenv(),
+                    System.err::println);
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
             exit(ExitCode.INVALID);

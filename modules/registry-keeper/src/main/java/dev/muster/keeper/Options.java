@@ -2,6 +2,7 @@
 package dev.muster.keeper;
 
 import dev.muster.config.Endpoints;
+import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
 import dev.muster.config.Values;
 import dev.muster.keeper.manifest.NameRules;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,9 +62,10 @@ final class Options {
     /**
      * Parses the arguments after {@code run}.
      *
+     * @param warnings receives one line for each secret that is not protected
      * @throws IllegalArgumentException if there are problems, with one line for each
      */
-    static KeeperConfig read(List<String> arguments, Map<String, String> environment) {
+    static KeeperConfig read(List<String> arguments, Map<String, String> environment, Consumer<String> warnings) {
         Options options = new Options();
         options.collect(arguments);
         int[] ports = options.get("ports", "22000-22999", Options::ports);
@@ -80,12 +83,13 @@ final class Options {
                 options.get("lease", "10s", Values.duration(Duration.ofSeconds(1), Duration.ofHours(1))),
                 ports[0],
                 ports[1],
-                options.get("token-file", "", file -> TokenFile.find(file, environment)),
+                options.get("token-file", "", file -> TokenFile.find(file, environment, warnings)),
                 options.tls(environment));
         options.given.keySet().forEach(name -> options.problems.add("--" + name + ": unknown (see --help)"));
         if (!options.problems.isEmpty()) {
             throw new IllegalArgumentException(String.join("\n", options.problems));
         }
+        config.tls().flatMap(TlsFiles::key).flatMap(SecretFile::warning).ifPresent(warnings);
         return config;
     }
 

@@ -18,6 +18,7 @@ final class OptionsTest {
     }
 
     private static List<String> endpoints(String text) {
-        return Options.read(List.of("--endpoints=" + text), Map.of()).endpoints();
+        return Options.read(List.of("--endpoints=" + text), Map.of(), warning -> {})
+                .endpoints();
     }
 }

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  */
 public final class ServerConfigLoader {
     private final Problems problems = new Problems();
-    private final Settings settings = new Settings(problems);
     private final List<String> warnings = new ArrayList<>();
+    private final Settings settings = new Settings(problems, warnings);
 
     private ServerConfigLoader() {}
 
@@ -80,7 +80,7 @@ public final class ServerConfigLoader {
                 peers,
                 optional(SettingKeys.STANDBY).orElse(List.of()),
                 settings.get(SettingKeys.INSECURE),
-                new TlsSettings(settings).read(node),
+                new TlsSettings(settings, warnings).read(node),
                 new Http(
                         settings.get(SettingKeys.HTTP),
                         optional(SettingKeys.HTTP_HOSTS).orElse(List.of()),

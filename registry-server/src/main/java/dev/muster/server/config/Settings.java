@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.config;
 
+import dev.muster.config.RaisedValueException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,9 +19,11 @@ final class Settings {
     private final Map<String, Setting> settings = new HashMap<>();
     private final Set<String> invalid = new HashSet<>();
     private final Problems problems;
+    private final List<String> warnings;
 
-    Settings(Problems problems) {
+    Settings(Problems problems, List<String> warnings) {
         this.problems = problems;
+        this.warnings = warnings;
     }
 
     /** Adds the values of the next source. Ignores settings that already have a value. */
@@ -63,6 +66,10 @@ final class Settings {
         }
         try {
             return key.parser().apply(setting.text());
+        } catch (RaisedValueException e) {
+            warnings.add(key.name() + ": " + e.warning(setting.text()) + " [" + setting.origin() + "]");
+            replace(new Setting(key.name(), e.limit(), setting.origin()));
+            return key.parser().apply(e.limit());
         } catch (IllegalArgumentException e) {
             String problem = key.name() + ": " + setting.text() + " (expected: " + e.getMessage() + ")";
             return recordProblem(key, problem, setting.origin());

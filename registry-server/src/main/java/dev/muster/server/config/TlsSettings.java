@@ -2,6 +2,7 @@
 package dev.muster.server.config;
 
 import dev.muster.config.FileProblem;
+import dev.muster.config.SecretFile;
 import dev.muster.tls.CertificateNames;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
@@ -12,9 +13,11 @@ import java.util.Optional;
 /** Reads the settings for TLS and checks the files that they name. Confined to one thread. */
 final class TlsSettings {
     private final Settings settings;
+    private final List<String> warnings;
 
-    TlsSettings(Settings settings) {
+    TlsSettings(Settings settings, List<String> warnings) {
         this.settings = settings;
+        this.warnings = warnings;
     }
 
     /** Returns the settings of the node with this name. Records a problem if a file is missing or cannot be used. */
@@ -29,6 +32,7 @@ final class TlsSettings {
                 settings.get(SettingKeys.TLS_KEY));
         if (settings.usable(SettingKeys.TLS_CA, SettingKeys.TLS_CERT, SettingKeys.TLS_KEY, SettingKeys.NODE)) {
             checkFiles(files, node);
+            files.key().flatMap(SecretFile::warning).ifPresent(warnings::add);
         }
         return new ServerConfig.Tls(mode, Optional.of(files));
     }

@@ -82,7 +82,7 @@ final class DataPathTest {
 
     private @Nullable String resolve(String text, @Nullable String home) {
         Problems problems = new Problems();
-        Settings settings = new Settings(problems);
+        Settings settings = new Settings(problems, warnings);
         settings.addMissing(List.of(new Setting("data", text, "test.yaml:2")));
         new DataPath(here, home).resolve(settings, warnings);
         problems.throwIfAny();

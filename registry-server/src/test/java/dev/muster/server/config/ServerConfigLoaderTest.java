@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -359,7 +360,7 @@ final class ServerConfigLoaderTest {
                         "cluster: Blue Team (expected: lower-case letters, digits, '.', '_' and '-', up to 63, for"
                                 + " instance n1) [muster.yaml:4]",
                         "insecure: yes (expected: true or false) [--insecure]",
-                        "snapshot.interval: 10 (expected: a number with ms, s, m or h, from 1s to 24h, for instance"
+                        "snapshot.interval: 10 (expected: a number with ms, s, m, h or d, from 1s to 24h, for instance"
                                 + " 30s) [muster.yaml:3]");
         assertThat(problems).hasMessageStartingWith("the configuration cannot be used, 12 problems:\n  --lisen");
     }
@@ -531,6 +532,27 @@ final class ServerConfigLoaderTest {
                         .config()
                         .peers())
                 .containsExactly(N1);
+    }
+
+    @Test
+    void aKeyThatEverybodyCanReadIsUsedWithAWarning() throws IOException {
+        Path key = Files.copy(certificates.resolve("n1-key.pem"), folder.resolve("key.pem"));
+        List<String> arguments = List.of(
+                "--node=n1",
+                "--data=/d",
+                "--peers=n1=127.0.0.1:7440",
+                "--tls.mode=require",
+                "--tls.ca=" + certificates.resolve("ca.pem"),
+                "--tls.cert=" + certificates.resolve("n1.pem"),
+                "--tls.key=" + key);
+
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("r--r-----"));
+        assertThat(load(arguments.stream()).warnings()).isEmpty();
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThat(load(arguments.stream()).warnings())
+                .singleElement()
+                .asString()
+                .startsWith(key + ": every user can read this secret");
     }
 
     @Test

@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -28,6 +30,7 @@ public final class Context {
     private final Connector connector;
     private final StopSignal stop;
     private final LongSupplier nanoTime;
+    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
     public Context(
             GlobalOptions options,
@@ -45,7 +48,13 @@ public final class Context {
     }
 
     public Settings settings() {
-        return options.resolve(environment);
+        return options.resolve(environment, this::warnOnce);
+    }
+
+    private void warnOnce(String warning) {
+        if (warnings.add(warning)) {
+            console.talk("warning: " + warning);
+        }
     }
 
     /** Returns the output in the format that the user chose. */
@@ -91,7 +100,7 @@ public final class Context {
         Map<String, String> changed = new HashMap<>(environment);
         changed.keySet().removeAll(Endpoints.VARIABLES);
         changed.put("MUSTER_CONFIG", nodeConfiguration.toString());
-        return options.resolve(changed);
+        return options.resolve(changed, this::warnOnce);
     }
 
     /** Returns the environment variables. */

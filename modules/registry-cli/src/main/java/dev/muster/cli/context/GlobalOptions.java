@@ -4,11 +4,13 @@ package dev.muster.cli.context;
 import dev.muster.cli.output.Durations;
 import dev.muster.cli.output.Format;
 import dev.muster.config.Endpoints;
+import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
 import dev.muster.tls.TlsFiles;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -83,21 +85,24 @@ public final class GlobalOptions {
     /**
      * Returns the settings from the options, the environment and the defaults, in this order.
      *
+     * @param warnings receives one line for each secret that is not protected
      * @throws CliException if a value is invalid; the message names its source
      */
-    public Settings resolve(Map<String, String> environment) {
-        return new Settings(
+    public Settings resolve(Map<String, String> environment, Consumer<String> warnings) {
+        Settings settings = new Settings(
                 Endpoints.find(endpoints, environment),
                 true,
                 resolve("namespace", namespace, environment, "", Function.identity()),
                 resolve("write-out", writeOut, environment, Format.TABLE.toString(), Format::parse),
                 resolve("timeout", timeout, environment, DEFAULT_TIMEOUT, Durations::parse),
-                token(environment),
+                token(environment, warnings),
                 tls(environment));
+        settings.tls().flatMap(TlsFiles::key).flatMap(SecretFile::warning).ifPresent(warnings);
+        return settings;
     }
 
-    private Optional<Supplier<String>> token(Map<String, String> environment) {
-        return resolve("token-file", tokenFile, environment, "", file -> TokenFile.find(file, environment));
+    private Optional<Supplier<String>> token(Map<String, String> environment, Consumer<String> warnings) {
+        return resolve("token-file", tokenFile, environment, "", file -> TokenFile.find(file, environment, warnings));
     }
 
     private Optional<TlsFiles> tls(Map<String, String> environment) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.doctor;
 
+import dev.muster.config.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Checks that only the user of a private key can read it, and that nobody else can replace it. */
+/** Checks that a private key follows the rule for secrets, and that its folder lets nobody else replace it. */
 final class KeyAccessCheck implements Check {
     private static final String SUBJECT = "tls";
 
@@ -27,11 +28,16 @@ final class KeyAccessCheck implements Check {
         if (folder == null || !Files.exists(key)) {
             return findings;
         }
-        if (Files.getPosixFilePermissions(key).contains(PosixFilePermission.OTHERS_READ)) {
+        SecretFile secret = SecretFile.of(key);
+        if (secret.isPublic()) {
             findings.add(Finding.problem(
                     SUBJECT,
                     "every user of this host can read the private key " + key,
                     "run 'chmod o= " + key + "', and renew the certificate"));
+        }
+        if (secret.isWritableByOthers()) {
+            findings.add(Finding.warning(
+                    SUBJECT, "other users can change the private key " + key, "run 'chmod go-w " + key + "'"));
         }
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(folder);
         if (permissions.contains(PosixFilePermission.OTHERS_WRITE)) {

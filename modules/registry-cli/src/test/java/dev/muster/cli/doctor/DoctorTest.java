@@ -126,6 +126,13 @@ final class DoctorTest {
     }
 
     @Test
+    void keyThatOthersCanWrite() throws IOException {
+        Path key = host.tls.resolve("n1-key.pem");
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-rw----"));
+        finds("warning: other users can change the private key " + key, "run 'chmod go-w " + key);
+    }
+
+    @Test
     void lowLimits() throws IOException {
         host.limits(1024, 30_000);
         finds("warning: the node may open only 1024 files (expected: at least 4096)", "LimitNOFILE=65536");
