@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
  * an invalid value a parser throws an IllegalArgumentException whose message describes the expected value. Stateless.
  */
 public final class Values {
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h)", Pattern.CASE_INSENSITIVE);
     private static final Pattern SIZE = Pattern.compile("([0-9]{1,12}) ?(KiB|MiB|GiB)?", Pattern.CASE_INSENSITIVE);
 
     private Values() {}
@@ -54,45 +53,40 @@ public final class Values {
         };
     }
 
-    /** Returns a parser for a duration with a unit, within the bounds, both inclusive. */
+    /** Returns a parser for a {@linkplain DurationText duration} within the bounds, both inclusive. */
     public static Function<String, Duration> duration(Duration min, Duration max) {
-        return text -> {
-            Matcher matcher = DURATION.matcher(text);
-            if (matcher.matches()) {
-                long count = Long.parseLong(matcher.group(1));
-                Duration duration = switch (lower(matcher.group(2))) {
-                    case "ms" -> Duration.ofMillis(count);
-                    case "s" -> Duration.ofSeconds(count);
-                    case "m" -> Duration.ofMinutes(count);
-                    default -> Duration.ofHours(count);
-                };
-                if (duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0) {
-                    return duration;
-                }
-            }
-            throw new IllegalArgumentException(
-                    "a number with ms, s, m or h, from " + text(min) + " to " + text(max) + ", for instance 30s");
-        };
+        return text -> DurationText.parse(text)
+                .filter(duration -> duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0)
+                .orElseThrow(() -> new IllegalArgumentException("a number with ms, s, m, h or d, from " + text(min)
+                        + " to " + text(max) + ", for instance 30s"));
     }
 
-    /** Returns a parser for a number of bytes, with or without a unit, within the bounds, both inclusive. */
+    /**
+     * Returns a parser for a number of bytes, with or without a unit, within the bounds, both inclusive. It throws a
+     * {@link RaisedValueException} if the number is below the limit by less than its unit, as in {@code 0GiB}.
+     */
     public static Function<String, Long> size(long min, long max) {
         return text -> {
+            String expected = "bytes, or a number with KiB, MiB or GiB, from " + bytes(min) + " to " + bytes(max)
+                    + ", for instance 64MiB";
             Matcher matcher = SIZE.matcher(text);
-            if (matcher.matches()) {
-                int shift = switch (matcher.group(2) == null ? "" : lower(matcher.group(2))) {
-                    case "kib" -> 10;
-                    case "mib" -> 20;
-                    case "gib" -> 30;
-                    default -> 0;
-                };
-                long count = Long.parseLong(matcher.group(1));
-                if (count >= min >> shift && count <= max >> shift) {
-                    return count << shift;
-                }
+            if (!matcher.matches()) {
+                throw new IllegalArgumentException(expected);
             }
-            throw new IllegalArgumentException("bytes, or a number with KiB, MiB or GiB, from " + bytes(min) + " to "
-                    + bytes(max) + ", for instance 64MiB");
+            int shift = switch (matcher.group(2) == null ? "" : lower(matcher.group(2))) {
+                case "kib" -> 10;
+                case "mib" -> 20;
+                case "gib" -> 30;
+                default -> 0;
+            };
+            long count = Long.parseLong(matcher.group(1));
+            if (count < min >> shift || count > max >> shift) {
+                throw new IllegalArgumentException(expected);
+            }
+            if (count << shift < min) {
+                throw new RaisedValueException(expected, bytes(min));
+            }
+            return count << shift;
         };
     }
 
@@ -107,7 +101,13 @@ public final class Values {
     }
 
     private static String bytes(long bytes) {
-        return bytes % (1L << 30) == 0 ? (bytes >> 30) + "GiB" : (bytes >> 10) + "KiB";
+        if (bytes == 0 || bytes % (1L << 10) != 0) {
+            return Long.toString(bytes);
+        }
+        if (bytes % (1L << 20) != 0) {
+            return (bytes >> 10) + "KiB";
+        }
+        return bytes % (1L << 30) != 0 ? (bytes >> 20) + "MiB" : (bytes >> 30) + "GiB";
     }
 
     private static String lower(String text) {

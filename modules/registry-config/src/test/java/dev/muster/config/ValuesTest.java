@@ -21,7 +21,7 @@ final class ValuesTest {
     void valuesAreReadWithTheirUnitsInAnyCase() {
         assertThat(List.of("100ms", "100MS"))
                 .allMatch(text -> duration.apply(text).toMillis() == 100);
-        assertThat(List.of("1h", "60M", "3600S"))
+        assertThat(List.of("1h", "60M", "3600S", "0.5h30m"))
                 .allMatch(text -> duration.apply(text).toHours() == 1);
         assertThat(size.apply("1024")).isEqualTo(1024);
         assertThat(List.of("1GiB", "1024 MIB", "1048576kib")).allMatch(text -> size.apply(text) == 1L << 30);
@@ -35,15 +35,24 @@ final class ValuesTest {
     void otherDurationsAreRefused(String text) {
         assertThatThrownBy(() -> duration.apply(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("a number with ms, s, m or h, from 100ms to 1h, for instance 30s");
+                .hasMessage("a number with ms, s, m, h or d, from 100ms to 1h, for instance 30s");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "1023", "1025MiB", "2GiB", "999999999999GiB", "1MB", "1.5MiB"})
+    @ValueSource(strings = {"", "1023", "0KiB", "1025MiB", "2GiB", "999999999999GiB", "1MB", "1.5MiB"})
     void otherSizesAreRefused(String text) {
         assertThatThrownBy(() -> size.apply(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("bytes, or a number with KiB, MiB or GiB, from 1KiB to 1GiB, for instance 64MiB");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0MiB", "0 gib"})
+    void aSizeThatIsBelowTheLimitByLessThanItsUnitNamesTheLimit(String text) {
+        assertThatThrownBy(() -> size.apply(text))
+                .isInstanceOfSatisfying(
+                        RaisedValueException.class,
+                        raised -> assertThat(raised.limit()).isEqualTo("1KiB"));
     }
 
     @ParameterizedTest

@@ -100,6 +100,7 @@ final class Keeper implements AutoCloseable {
         }
         KeeperContext context = context(config);
         Manifests manifests = Manifests.read(config.manifests(), config.host());
+        manifests.warnings().forEach(warning -> LOG.warn("{}", warning));
         Map<String, String> invalid = new TreeMap<>(manifests.problems());
         invalid.putAll(manifests.misnamed());
         addUnitsWithoutManifest(

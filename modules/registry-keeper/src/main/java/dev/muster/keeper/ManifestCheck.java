@@ -41,6 +41,7 @@ final class ManifestCheck {
             Manifests manifests = Manifests.read(place, Options.hostName());
             problems.putAll(manifests.problems());
             manifests.units().forEach(this::checkRegistration);
+            manifests.warnings().forEach(err::println);
             manifests.misnamed().forEach((file, reason) -> err.println(file + ": " + reason));
         } catch (IOException e) {
             err.println(place + ": " + FileProblem.reason(e) + " (expected: a file or a folder that can be read)");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.muster.keeper.manifest.Manifests;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -53,6 +54,21 @@ final class ManifestCheckTest {
                         "orders-1 | orders | orders-1 | http=10.0.0.5:auto | http http://127.0.0.1:${port.http}/ready"
                                 + " every 200ms | - | 90s | 2s | 10s");
         assertThat(text(err)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"65535, INVALID", "63KiB, INVALID", "0MiB, OK", "0GiB, OK"})
+    void aMemoryCapBelowItsLimitIsRefusedOrRaised(String cap, ExitCode expected) throws IOException {
+        manifest("a.yaml", "argv: [/bin/sleep, 1000]\nmemory: {cap: " + cap + "}\n");
+
+        assertThat(check("simple")).isEqualTo(expected);
+        assertThat(text(err))
+                .isEqualTo(
+                        "memory.cap: " + cap + (expected == ExitCode.OK ? " is below the limit, so 64KiB is used" : "")
+                                + " (expected: bytes, or a number with KiB, MiB or GiB, from 64KiB to 1024GiB, for instance"
+                                + " 64MiB) [a.yaml:2]\n");
+        assertThat(Manifests.read(folder, "host").units())
+                .allSatisfy(unit -> assertThat(unit.memory().capBytes()).contains(64L << 10));
     }
 
     @Test

@@ -3,7 +3,7 @@ package dev.muster.cli.backup;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.output.Durations;
+import dev.muster.config.Values;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +65,7 @@ final class BackupPlan {
     /** @throws CliException if a value is invalid */
     void validate() {
         if (!isInterval(every)) {
-            throw new CliException(ExitCode.INVALID, "--every: " + text(every) + " (expected: 1s to 365d)");
+            throw new CliException(ExitCode.INVALID, "--every: " + Values.text(every) + " (expected: 1s to 365d)");
         }
         if (keep < 1 || keep > MAX_KEPT) {
             throw new CliException(ExitCode.INVALID, "--keep: " + keep + " (expected: 1 to " + MAX_KEPT + ")");
@@ -115,20 +115,10 @@ final class BackupPlan {
 
     /** Returns the options for another command with the same plan. */
     List<String> arguments() {
-        List<String> arguments = new ArrayList<>(List.of("--every", text(every), "--keep", Integer.toString(keep)));
+        List<String> arguments =
+                new ArrayList<>(List.of("--every", Values.text(every), "--keep", Integer.toString(keep)));
         program().ifPresent(program -> arguments.addAll(List.of("--then", program.toString())));
         return arguments;
-    }
-
-    /** Returns the duration in one unit, as {@link Durations#parse} reads it. */
-    private static String text(Duration duration) {
-        if (duration.toMillisPart() > 0) {
-            return duration.toMillis() + "ms";
-        }
-        if (duration.toSecondsPart() > 0) {
-            return duration.toSeconds() + "s";
-        }
-        return duration.toMinutesPart() > 0 ? duration.toMinutes() + "m" : duration.toHours() + "h";
     }
 
     private static Duration min(Duration one, Duration other) {

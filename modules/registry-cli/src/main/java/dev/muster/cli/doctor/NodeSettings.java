@@ -2,6 +2,7 @@
 package dev.muster.cli.doctor;
 
 import dev.muster.config.HostPort;
+import dev.muster.config.RaisedValueException;
 import dev.muster.config.Values;
 import dev.muster.tls.TlsFiles;
 import java.nio.file.Path;
@@ -102,6 +103,8 @@ public record NodeSettings(
     private static <T> T parse(String key, String text, Function<String, T> parser) {
         try {
             return parser.apply(text);
+        } catch (RaisedValueException e) {
+            return parser.apply(e.limit());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(key + ": " + text + " (expected: " + e.getMessage() + ")", e);
         }

@@ -1,33 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.output;
 
+import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Parses and formats durations such as {@code 250ms}, {@code 4.2s} and {@code 1h30m}. Stateless. */
 public final class Durations {
-    private static final Pattern PART = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
-    private static final Pattern WHOLE = Pattern.compile("(?:" + PART.pattern() + ")+");
-
     private Durations() {}
 
     /**
-     * Parses a duration: one or more numbers, each followed by ms, s, m, h or d.
+     * Parses the {@linkplain DurationText duration} of an option.
      *
      * @throws IllegalArgumentException if the text has another format
      */
     public static Duration parse(String text) {
-        if (!WHOLE.matcher(text).matches()) {
-            throw new IllegalArgumentException(text + " (expected: a duration such as 500ms, 5s or 1h30m)");
-        }
-        Duration sum = Duration.ZERO;
-        Matcher part = PART.matcher(text);
-        while (part.find()) {
-            sum = sum.plus(Long.parseLong(part.group(1)), unit(part.group(2)));
-        }
-        return sum;
+        return DurationText.parse(text)
+                .orElseThrow(() ->
+                        new IllegalArgumentException(text + " (expected: a duration such as 500ms, 5s or 1h30m)"));
     }
 
     /** Returns whether the value stands for an unknown duration. */
@@ -67,15 +57,5 @@ public final class Durations {
             return duration.toMinutes() + " min";
         }
         return duration.toDays() == 0 ? duration.toHours() + " h" : duration.toDays() + " d";
-    }
-
-    private static ChronoUnit unit(String name) {
-        return switch (name) {
-            case "ms" -> ChronoUnit.MILLIS;
-            case "s" -> ChronoUnit.SECONDS;
-            case "m" -> ChronoUnit.MINUTES;
-            case "h" -> ChronoUnit.HOURS;
-            default -> ChronoUnit.DAYS;
-        };
     }
 }

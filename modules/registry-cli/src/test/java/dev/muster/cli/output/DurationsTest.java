@@ -13,13 +13,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class DurationsTest {
     @ParameterizedTest
-    @CsvSource({"500ms,PT0.5S", "5s,PT5S", "1h30m,PT1H30M", "2d,PT48H", "0s,PT0S", "1m1s1ms,PT1M1.001S"})
+    @CsvSource({"500ms,PT0.5S", "5s,PT5S", "1h30m,PT1H30M", "2d,PT48H", "0s,PT0S", "1.5S,PT1.5S", "1m1s1ms,PT1M1.001S"})
     void whatPeopleWriteIsUnderstood(String text, Duration expected) {
         assertThat(Durations.parse(text)).isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "5", "s", "-5s", "1.5s", "5 s", "5S", "5sx", "9999999999999s"})
+    @ValueSource(strings = {"", "5", "s", "-5s", "5 s", "5sx", "9999999999999d"})
     void anythingElseIsInvalid(String text) {
         assertThatThrownBy(() -> Durations.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)

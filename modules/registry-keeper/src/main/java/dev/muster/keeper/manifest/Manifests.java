@@ -24,8 +24,10 @@ import java.util.stream.Stream;
  * @param units the valid manifests, ordered so that each follows the units that it depends on
  * @param problems the problems of invalid manifests by unit, with one line for each problem
  * @param misnamed files that are ignored because of their name but are probably manifests, with the reason
+ * @param warnings values of valid manifests that were corrected, one line each
  */
-public record Manifests(List<Manifest> units, Map<String, String> problems, Map<String, String> misnamed) {
+public record Manifests(
+        List<Manifest> units, Map<String, String> problems, Map<String, String> misnamed, List<String> warnings) {
     private static final String ENDING = ".yaml";
     /** File extensions of other conventions, of systems that ignore case, and of editors that append their own. */
     private static final Pattern MISNAMED = Pattern.compile("(.+?)\\.ya?ml(\\.txt)?", Pattern.CASE_INSENSITIVE);
@@ -43,6 +45,7 @@ public record Manifests(List<Manifest> units, Map<String, String> problems, Map<
         Map<String, Manifest> valid = new TreeMap<>();
         Map<String, String> invalid = new TreeMap<>();
         Map<String, String> misnamed = new TreeMap<>();
+        List<String> warnings = new ArrayList<>();
         for (Path file : files(place)) {
             String name = String.valueOf(file.getFileName());
             Matcher other = MISNAMED.matcher(name);
@@ -51,8 +54,10 @@ public record Manifests(List<Manifest> units, Map<String, String> problems, Map<
             }
             if (name.endsWith(ENDING) || file.equals(place)) {
                 String unit = unit(name);
+                Problems problems = new Problems(name);
                 try {
-                    valid.put(unit, readManifest(unit, host, file));
+                    valid.put(unit, readManifest(unit, host, file, problems));
+                    warnings.addAll(problems.warnings());
                 } catch (ManifestException e) {
                     invalid.put(unit, String.valueOf(e.getMessage()));
                 }
@@ -61,7 +66,7 @@ public record Manifests(List<Manifest> units, Map<String, String> problems, Map<
         if (Files.isDirectory(place)) {
             checkDependencies(valid, invalid);
         }
-        return new Manifests(orderByDependencies(valid), invalid, misnamed);
+        return new Manifests(orderByDependencies(valid), invalid, misnamed, warnings);
     }
 
     private static List<Path> files(Path place) throws IOException {
@@ -80,8 +85,8 @@ public record Manifests(List<Manifest> units, Map<String, String> problems, Map<
         return name.endsWith(ENDING) ? name.substring(0, name.length() - ENDING.length()) : name;
     }
 
-    private static Manifest readManifest(String unit, String host, Path file) throws ManifestException {
-        Problems problems = new Problems(String.valueOf(file.getFileName()));
+    private static Manifest readManifest(String unit, String host, Path file, Problems problems)
+            throws ManifestException {
         try {
             FilePermissionCheck.problem(file).ifPresent(problems::add);
             FilePermissionCheck.problem(file.toAbsolutePath().resolveSibling(""))

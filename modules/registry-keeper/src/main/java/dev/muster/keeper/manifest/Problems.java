@@ -9,6 +9,7 @@ import java.util.List;
 final class Problems {
     private final String file;
     private final List<String> lines = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     Problems(String file) {
         this.file = file;
@@ -31,6 +32,15 @@ final class Problems {
         } else {
             add(problem.line(), String.valueOf(problem.getMessage()));
         }
+    }
+
+    /** Adds a warning about a line, which leaves the file valid. */
+    void warn(int line, String warning) {
+        warnings.add(warning + " [" + file + ":" + line + "]");
+    }
+
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** Throws an exception if there are problems. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.manifest;
 
+import dev.muster.config.RaisedValueException;
 import dev.muster.config.Spelling;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -64,6 +65,9 @@ final class Section {
         }
         try {
             return Optional.of(parser.apply(text));
+        } catch (RaisedValueException e) {
+            problems.warn(lineOf(key), path + key + ": " + e.warning(text));
+            return Optional.of(parser.apply(e.limit()));
         } catch (IllegalArgumentException e) {
             addProblem(key, quoted(text) + " (expected: " + e.getMessage() + ")");
             return Optional.empty();
@@ -127,8 +131,12 @@ final class Section {
 
     /** Reports a problem with the value of a key, or with the section if the key is missing. */
     void addProblem(String key, String problem) {
+        problems.add(lineOf(key), path + key + ": " + problem);
+    }
+
+    private int lineOf(String key) {
         Node value = values.get(key);
-        problems.add(value == null ? line : line(value), path + key + ": " + problem);
+        return value == null ? line : line(value);
     }
 
     /** Reports all keys that were not read as unknown. */

@@ -146,7 +146,7 @@ final class ManifestsTest {
                 .contains("argw: unknown (did you mean argv?) [a.yaml:1]")
                 .contains("argv: sleep (expected: the absolute path of a program that can be executed) [a.yaml:2]")
                 .contains("argv: ${port.x} (expected: ${port.NAME} of an endpoint")
-                .contains("start: soon (expected: a number with ms, s, m or h")
+                .contains("start: soon (expected: a number with ms, s, m, h or d")
                 .contains("start: given twice")
                 .contains("restart.bugdet: unknown (did you mean budget?) [a.yaml:5]")
                 .contains("ready: 2 targets (expected: one of tcp, http, grpc, exec) [a.yaml:6]");

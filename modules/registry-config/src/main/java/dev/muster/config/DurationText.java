@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.config;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The grammar of all durations that users write: one or more decimal numbers, each followed by a unit, as in {@code 500ms},
+ * {@code 1.5s} and {@code 1h30m}. The units are those of Go ({@code ns}, {@code us}, {@code ms}, {@code s}, {@code m}, {@code h})
+ * and {@code d} for 24 hours, in any case. Stateless.
+ */
+public final class DurationText {
+    /** Go writes microseconds with the micro sign, and also reads the Greek letter. */
+    private static final Pattern PART = Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)([nmu\u00b5\u03bc]?s|m|h|d)");
+
+    private static final int NANO_DIGITS_OF_MILLI = 6;
+
+    private DurationText() {}
+
+    /**
+     * Parses a duration. Rounds up to whole milliseconds, so that a short time never becomes zero, which often means "no limit".
+     *
+     * @return nothing if the text is no duration, or if its milliseconds do not fit into a {@code long}
+     */
+    public static Optional<Duration> parse(String text) {
+        Matcher part = PART.matcher(text.toLowerCase(Locale.ROOT));
+        BigDecimal nanos = BigDecimal.ZERO;
+        do {
+            if (!part.lookingAt()) {
+                return Optional.empty();
+            }
+            BigDecimal unit =
+                    BigDecimal.valueOf(unit(part.group(2)).getDuration().toNanos());
+            nanos = nanos.add(new BigDecimal(part.group(1)).multiply(unit));
+            part.region(part.end(), part.regionEnd());
+        } while (part.regionStart() < part.regionEnd());
+        BigDecimal millis = nanos.movePointLeft(NANO_DIGITS_OF_MILLI).setScale(0, RoundingMode.CEILING);
+        return millis.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0
+                ? Optional.empty()
+                : Optional.of(Duration.ofMillis(millis.longValueExact()));
+    }
+
+    private static ChronoUnit unit(String name) {
+        return switch (name) {
+            case "d" -> ChronoUnit.DAYS;
+            case "h" -> ChronoUnit.HOURS;
+            case "m" -> ChronoUnit.MINUTES;
+            case "s" -> ChronoUnit.SECONDS;
+            case "ms" -> ChronoUnit.MILLIS;
+            case "ns" -> ChronoUnit.NANOS;
+            default -> ChronoUnit.MICROS;
+        };
+    }
+}
