@@ -20,6 +20,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.muster</groupId>
+      <artifactId>registry-config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.muster</groupId>
       <artifactId>registry-core</artifactId>
     </dependency>
     <dependency>

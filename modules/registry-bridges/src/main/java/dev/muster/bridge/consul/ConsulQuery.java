@@ -2,14 +2,13 @@
 package dev.muster.bridge.consul;
 
 import dev.muster.bridge.BridgeRequest;
+import dev.muster.config.DurationText;
 import dev.muster.core.Rejection;
 import dev.muster.core.name.ServiceName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The parameters of a request. Unknown ones have no effect, because they select a way to read that makes no difference here.
@@ -29,8 +28,6 @@ record ConsulQuery(String namespace, long index, Duration maxWait, boolean passi
 
     /** Without their effect, the answer would contain instances that the client does not want. */
     private static final Set<String> UNSUPPORTED = Set.of("filter", "node-meta", "peer", "partition", "sg");
-
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(?:\\.\\d+)?(ms|s|m|h)");
 
     /** Copies the list. */
     ConsulQuery {
@@ -74,26 +71,20 @@ record ConsulQuery(String namespace, long index, Duration maxWait, boolean passi
         }
     }
 
-    /** Parses a duration such as {@code 30s}, {@code 120000ms} or {@code 1m30s}. A long one is shortened. */
-    private static Duration duration(String text) {
-        Duration sum = Duration.ZERO;
-        int end = 0;
-        Matcher part = DURATION.matcher(text);
-        while (part.lookingAt()) {
-            long number = Long.parseLong(part.group(1));
-            sum = sum.plus(
-                    switch (part.group(2)) {
-                        case "ms" -> Duration.ofMillis(number);
-                        case "s" -> Duration.ofSeconds(number);
-                        case "m" -> Duration.ofMinutes(number);
-                        default -> Duration.ofHours(number);
-                    });
-            end = part.end();
-            part.region(end, text.length());
+    /**
+     * Parses a duration of Go, which may have a sign, and needs no unit if it is 0. As in Consul, one that is not positive means the
+     * default, and a long one is shortened.
+     */
+    static Duration duration(String text) {
+        String unsigned = text.replaceFirst("^[+-]", "");
+        if (text.isEmpty() || unsigned.equals("0")) {
+            return DEFAULT_WAIT;
         }
-        if (end < text.length()) {
-            throw Rejection.invalid("wait", text, "a duration, such as 30s or 5m");
+        Duration wait = DurationText.parse(unsigned)
+                .orElseThrow(() -> Rejection.invalid("wait", text, "a duration, such as 30s or 5m"));
+        if (wait.isZero() || text.startsWith("-")) {
+            return DEFAULT_WAIT;
         }
-        return sum.isZero() ? DEFAULT_WAIT : sum.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : sum;
+        return wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait;
     }
 }
