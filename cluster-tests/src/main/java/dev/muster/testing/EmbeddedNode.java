@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
-import dev.muster.server.Launcher;
 import dev.muster.server.MusterServer;
+import dev.muster.server.NodeLauncher;
 import dev.muster.server.config.EffectiveConfig;
 import dev.muster.server.config.ExitCode;
 import dev.muster.server.config.ServerConfigLoader;
@@ -30,7 +30,7 @@ final class EmbeddedNode implements RunningNode {
     private final String name;
     private final Path log;
     private final long started = System.nanoTime();
-    private final Launcher launcher = new Launcher(code -> end(code.code()));
+    private final NodeLauncher launcher = new NodeLauncher(code -> end(code.code()));
     private final NodeThreads threads;
 
     /** Completes when the start has ended; empty if it has failed. */

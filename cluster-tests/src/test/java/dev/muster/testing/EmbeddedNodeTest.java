@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the tests with embedded nodes rely on. */
@@ -70,6 +71,7 @@ final class EmbeddedNodeTest {
     }
 
     @Test
+    @Tag("long")
     void nodeThatWaitsForItsPeersCanBeKilled(TestCluster cluster) {
         cluster.destroy();
         TestNode alone = cluster.node(1);

@@ -180,6 +180,7 @@ final class BadRequestTest {
     }
 
     @Test
+    @Tag("long")
     void oversizedMessagesAreRefused(TestCluster cluster) {
         Instance huge = valid().putMetadata("k", "v".repeat(65 << 20)).build();
         Instance large = valid().putMetadata("k", "v".repeat(100 << 10)).build();

@@ -18,10 +18,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients with one configured endpoint each, while the node at that endpoint is down. */
 @ClusterTest(embedded = true)
+@Tag("long")
 final class KilledEndpointTest {
     private static final long SEED = 7440;
     private static final String SERVICE = "one-endpoint";

@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -136,6 +137,7 @@ final class LocksTest {
     }
 
     @Test
+    @Tag("long")
     void keptLockOutlivesItsClientAndEndsInTime() {
         MusterLock held = first.lock("jobs", Duration.ZERO);
         long token = held.token();

@@ -59,7 +59,7 @@ final class LostQuorumTest {
     }
 
     @Test
-    @ClusterTest(embedded = true)
+    @ClusterTest(embedded = true, settings = "election.timeout=500ms")
     void followerWithoutAQuorumIsNotReadyAndReportsNoLeader(TestCluster cluster) {
         TestNode leader = cluster.awaitLeader();
         TestNode last = cluster.followers().get(0);

@@ -24,7 +24,7 @@ public final class Main {
         Logging.install();
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
-        Launcher launcher = new Launcher(Main::exit);
+        NodeLauncher launcher = new NodeLauncher(Main::exit);
         Thread.setDefaultUncaughtExceptionHandler(launcher::threadFailed);
         if (List.of(arguments).contains("--help")) {
             System.out.println(ServerConfigLoader.help());

@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts a node. If the node cannot start or continue, logs the reason and reports its exit code. Thread-safe. */
-public final class Launcher {
+public final class NodeLauncher {
     /** The lines have the name of the program, which operators filter by. */
     private static final Logger LOG = LoggerFactory.getLogger("dev.muster.server.Main");
 
     private final Consumer<ExitCode> exit;
 
     /** Creates a launcher; {@code exit} has to end the node at once. */
-    public Launcher(Consumer<ExitCode> exit) {
+    public NodeLauncher(Consumer<ExitCode> exit) {
         this.exit = exit;
     }
 
