@@ -34,6 +34,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(ClusterTestExtension.class)
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 public @interface ClusterTest {
+    /** The system property that repeats a random run of a cluster test. */
+    String SEED_PROPERTY = "chaos.seed";
+
     /** The number of nodes. */
     int nodes() default TestCluster.DEFAULT_NODES;
 
@@ -64,7 +67,7 @@ public @interface ClusterTest {
         OFF,
         /** The nodes require TLS. */
         REQUIRED,
-        /** The seed decides, see {@link Seeds}. */
+        /** The nodes require TLS if the seed is odd, see {@link dev.muster.support.Seeds}. */
         RANDOM
     }
 }

@@ -2,6 +2,7 @@
 package dev.muster.testing;
 
 import java.lang.reflect.Method;
+import dev.muster.support.Seeds;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -116,7 +117,7 @@ final class ClusterTestExtension implements AfterEachCallback, AfterAllCallback,
                         switch (configuration.tls()) {
                             case OFF -> false;
                             case REQUIRED -> true;
-                            case RANDOM -> Seeds.selectTls();
+                            case RANDOM -> Seeds.of(ClusterTest.SEED_PROPERTY) % 2 != 0;
                         })
                 .badNetwork(configuration.badNetwork())
                 .badClocks(configuration.badClocks())

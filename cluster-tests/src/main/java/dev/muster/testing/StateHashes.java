@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.MusterException;
 import dev.muster.client.Position;
 import dev.muster.client.StateHash;
+import dev.muster.support.Verdict;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +25,7 @@ public final class StateHashes {
     /**
      * Waits until all running nodes have the same revision and the same state.
      *
-     * @throws AssertionError immediately if two nodes have different states at the same revision
+     * @throws Verdict immediately if two nodes have different states at the same revision
      */
     public static StateHash awaitEqual(TestCluster cluster) {
         return await("equal states, see " + cluster.folder())
@@ -69,7 +70,7 @@ public final class StateHashes {
             }
             StateHash other = seen.putIfAbsent(hash.position(), hash);
             if (other != null && other.hash() != hash.hash()) {
-                throw new AssertionError("states differ at " + hash.position() + ": " + other + ", " + hash + ", see "
+                throw new Verdict("states differ at " + hash.position() + ": " + other + ", " + hash + ", see "
                         + cluster.folder());
             }
         }

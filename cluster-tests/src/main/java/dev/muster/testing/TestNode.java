@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.backup.Restore;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeStatus;
+import dev.muster.support.Verdict;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -306,7 +307,7 @@ public final class TestNode {
         synchronized (this) {
             if (running != null && !running.isAlive()) {
                 if (!mayExit) {
-                    throw new AssertionError(unexpectedExit());
+                    throw new Verdict(unexpectedExit());
                 }
                 awaitExit(START_TIMEOUT);
             }

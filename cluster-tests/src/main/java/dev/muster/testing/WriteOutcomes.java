@@ -6,6 +6,7 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -128,7 +129,7 @@ public final class WriteOutcomes {
      * Compares the outcomes with the state of each node: first with linearizable reads through each node, then with
      * local reads after all state hashes are equal.
      *
-     * @throws AssertionError if a write is missing or wrong; names the writes
+     * @throws Verdict if a write is missing or wrong; names the writes
      */
     public void verify(TestCluster cluster) {
         List<String> problems = new ArrayList<>(orderProblems());
@@ -141,7 +142,7 @@ public final class WriteOutcomes {
         }
         String summary = "acknowledged " + acknowledged() + ", refused " + refused() + ", unknown " + unknown();
         if (!problems.isEmpty()) {
-            throw new AssertionError(problems.size() + " problems (" + summary + "):\n  "
+            throw new Verdict(problems.size() + " problems (" + summary + "):\n  "
                     + problems.stream().limit(MAX_LISTED_PROBLEMS).collect(Collectors.joining("\n  ")));
         }
         LOG.info("{}, lost 0", summary);

@@ -10,6 +10,8 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.MusterClient;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.ServiceInstance;
+import dev.muster.support.Seeds;
+import dev.muster.support.Verdict;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.DataFiles;
 import dev.muster.testing.Exit;
@@ -146,8 +148,7 @@ final class DamagedFilesTest {
 
     @Test
     void damagedFilesAreRefusedOrServedCorrectly(TestCluster cluster) {
-        long seed = Long.getLong("damage.seed", System.nanoTime() & Integer.MAX_VALUE);
-        LOG.info("damage seed={}", seed);
+        long seed = Seeds.of("damage.seed");
         Random random = new Random(seed);
         TestNode node = killFollowerWithAllTypesOfFiles(cluster);
         Path voteFile = DataFiles.voteFile(node);
@@ -179,7 +180,8 @@ final class DamagedFilesTest {
         tallies.values().forEach(all::add);
         LOG.info("damage of all: {}", all);
         restore(node, original);
-        assertThat(wrong).as("wrong answers, seed %d", seed).isEmpty();
+        Verdict.require(() ->
+                assertThat(wrong).as("wrong answers, -Ddamage.seed=%d", seed).isEmpty());
     }
 
     private static String damage(Path file, Random random, boolean flip, Tally tally) {

@@ -10,38 +10,32 @@ import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.Machine;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Leaders that are killed while clients write and renew their leases. */
+/** Leaders that are killed while clients write and renew their leases. See also {@link FailoverTimesTest}. */
 @ClusterTest
 final class KilledLeaderTest {
-    private static final Logger LOG = LoggerFactory.getLogger(KilledLeaderTest.class);
-    private static final Duration MAX_MEDIAN = Duration.ofMillis(1_300);
 
     @Test
     void killedLeaderIsReplacedAndNoRegistrationIsLost(TestCluster cluster) {
-        // Two values are too few for a median. The slow test has twenty.
-        assertThat(killLeaders(cluster, 2)).hasSize(2);
-    }
+        Workload writers = cluster.startWriters(4).awaitMore(100);
 
-    @Test
-    @Tag("slow")
-    @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void twentyLeadersKilledOneAfterTheOtherLoseNoRegistration(TestCluster cluster) {
-        assertMedian(killLeaders(cluster, 20));
+        for (int kill = 0; kill < 2; kill++) {
+            TestNode leader = cluster.awaitLeader();
+            long term = leader.status().term();
+            leader.kill();
+            writers.awaitMore(100);
+            assertThat(cluster.awaitLeader().status().term()).isGreaterThan(term);
+            leader.restart();
+        }
+
+        // The check after each test looks for all acknowledged writes on each node.
     }
 
     @Test
@@ -75,44 +69,6 @@ final class KilledLeaderTest {
                     LookupResult now = observer.lookup(service);
                     return now.held() == 0 && listings(now).equals(before);
                 });
-    }
-
-    /** Returns the longest time without an acknowledged write for each kill. */
-    private static List<Duration> killLeaders(TestCluster cluster, int kills) {
-        Workload writers = cluster.startWriters(4);
-        List<Duration> gaps = new ArrayList<>();
-        for (int kill = 1; kill <= kills; kill++) {
-            writers.awaitMore(100);
-            TestNode leader = cluster.awaitLeader();
-            long killed = System.nanoTime();
-            leader.kill();
-            writers.awaitMore(100);
-            gaps.add(cluster.writeOutcomes().longestGapSince(killed));
-            LOG.info(
-                    "kill {} of {}: leader {}, {} ms without writes",
-                    kill,
-                    kills,
-                    leader,
-                    gaps.get(kill - 1).toMillis());
-            leader.restart();
-        }
-        writers.stop();
-        LOG.info(
-                "{} leaders killed, ms without writes: {}, median {}",
-                kills,
-                gaps.stream().sorted().map(Duration::toMillis).toList(),
-                median(gaps).toMillis());
-        return gaps;
-    }
-
-    private static void assertMedian(List<Duration> gaps) {
-        if (Machine.isFitForTiming()) {
-            assertThat(median(gaps)).isLessThan(MAX_MEDIAN);
-        }
-    }
-
-    private static Duration median(List<Duration> gaps) {
-        return gaps.stream().sorted().toList().get(gaps.size() / 2);
     }
 
     private static Map<String, Listing> listings(LookupResult result) {

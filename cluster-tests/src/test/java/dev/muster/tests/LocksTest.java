@@ -17,7 +17,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
 import dev.muster.server.testing.MusterTestServer;
-import dev.muster.testing.Machine;
+import dev.muster.testing.Timed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -155,6 +155,7 @@ final class LocksTest {
 
     /** The delay of waiting clients grows with the number of watches, so it is short here. */
     @Test
+    @Timed
     void oneOfTwoWaitingClientsSoonHasAReleasedLock() {
         List<Duration> times = new ArrayList<>();
         MusterLock held = first.lock("jobs", Duration.ZERO);
@@ -174,9 +175,7 @@ final class LocksTest {
         }
 
         Collections.sort(times);
-        if (Machine.isFitForTiming()) {
-            assertThat(times.get(times.size() / 2)).as("median of %s", times).isLessThan(Duration.ofMillis(100));
-        }
+        assertThat(times.get(times.size() / 2)).as("median of %s", times).isLessThan(Duration.ofMillis(100));
     }
 
     private long watches() {

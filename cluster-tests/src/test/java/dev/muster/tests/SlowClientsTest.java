@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.MusterClient;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.Machine;
+import dev.muster.testing.QuietMachine;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,7 @@ final class SlowClientsTest {
 
     @Test
     @Tag("slow")
+    @ExtendWith(QuietMachine.class)
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void idleSocketsAndASlowWatcherHardlyDelayOtherClients(TestCluster cluster) {
         Workload writers = cluster.startWriters(2).awaitMore(500);
@@ -79,9 +81,7 @@ final class SlowClientsTest {
                 median(baseline),
                 SOCKETS,
                 median(loaded));
-        if (Machine.isFitForTiming()) {
-            assertThat(median(loaded)).isLessThanOrEqualTo(1.5 * median(baseline));
-        }
+        assertThat(median(loaded)).isLessThanOrEqualTo(1.5 * median(baseline));
     }
 
     private static double p99(MusterClient client) {

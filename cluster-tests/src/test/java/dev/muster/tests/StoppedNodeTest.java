@@ -5,42 +5,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.Exit;
-import dev.muster.testing.Machine;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import dev.muster.testing.Workload;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Nodes that stop gracefully after SIGTERM. */
+/** Nodes that stop gracefully after SIGTERM. {@link FailoverTimesTest} checks how long that takes. */
 @ClusterTest
 final class StoppedNodeTest {
-    private static final Logger LOG = LoggerFactory.getLogger(StoppedNodeTest.class);
-    private static final Duration MAX_STOP_TIME = Duration.ofSeconds(2);
 
     @Test
-    void stoppedLeaderTransfersLeadershipAndExitsWithinTwoSeconds(TestCluster cluster) {
+    void stoppedLeaderExitsWithZeroAndAnotherNodeLeads(TestCluster cluster) {
         Workload writers = cluster.startWriters(4).awaitMore(100);
         TestNode leader = cluster.awaitLeader();
 
-        long stopped = System.nanoTime();
+        long term = leader.status().term();
         Exit exit = leader.stop();
         writers.awaitMore(100);
 
-        Duration gap = cluster.writeOutcomes().longestGapSince(stopped);
-        LOG.info("leader stopped in {} ms, {} ms without writes", exit.took().toMillis(), gap.toMillis());
         assertGraceful(exit);
-        if (Machine.isFitForTiming()) {
-            assertThat(gap).isLessThan(Duration.ofSeconds(2));
-        }
+        assertThat(cluster.awaitLeader().status().term()).isGreaterThan(term);
     }
 
     @Test
     @Tag("long")
-    void everyNodeRestartedInTurnStopsWithinTwoSecondsAndNoWriteIsRefused(TestCluster cluster) {
+    void everyNodeRestartedInTurnExitsWithZeroAndNoWriteIsRefused(TestCluster cluster) {
         Workload writers = cluster.startWriters(4).awaitMore(50);
         for (TestNode node : cluster.nodes()) {
             assertGraceful(node.stop());
@@ -64,8 +54,5 @@ final class StoppedNodeTest {
 
     private static void assertGraceful(Exit exit) {
         assertThat(exit.code()).isZero();
-        if (Machine.isFitForTiming()) {
-            assertThat(exit.took()).isLessThan(MAX_STOP_TIME);
-        }
     }
 }

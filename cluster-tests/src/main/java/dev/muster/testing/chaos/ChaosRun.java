@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -48,6 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChaosRun {
     private static final Logger LOG = LoggerFactory.getLogger(ChaosRun.class);
+    private static final AtomicInteger RUNS = new AtomicInteger();
     private static final int SERVICES = 3;
     private static final int WRITERS = 4;
     private static final int TAKERS = 2;
@@ -65,6 +67,7 @@ public final class ChaosRun {
     private static final int FAULT_MILLIS_SPREAD = 1_000;
     private static final Duration WATCH_TIMEOUT = Duration.ofSeconds(20);
 
+    private final int number = RUNS.incrementAndGet();
     private final TestCluster cluster;
     private final long seed;
     private final History history = new History();
@@ -74,10 +77,7 @@ public final class ChaosRun {
 
     private boolean checked;
 
-    /**
-     * Creates a run. The cluster needs a network with fault injection, and must not have been used for another run with
-     * the same seed.
-     */
+    /** Creates a run. The cluster needs a network with fault injection. */
     public ChaosRun(TestCluster cluster, long seed) {
         this.cluster = cluster;
         this.seed = seed;
@@ -89,7 +89,7 @@ public final class ChaosRun {
 
     /** Returns a name that is unique to this run. */
     public String uniqueName(String what) {
-        return what + "-" + seed;
+        return what + "-" + number;
     }
 
     /** Returns the services that the clients change. */
@@ -139,14 +139,19 @@ public final class ChaosRun {
         }
     }
 
-    /** Injects faults for this time: first each of them once, in random order, and then random ones. */
-    public void injectFaults(List<Nemesis> nemeses, Duration time) {
+    /**
+     * Injects faults in random order until the time has ended and their number is reached. No type is repeated before
+     * all others have been injected.
+     */
+    public void injectFaults(List<Nemesis> nemeses, int minFaults, Duration time) {
         Random random = random("faults");
-        List<Nemesis> first = new ArrayList<>(nemeses);
-        Collections.shuffle(first, random);
+        List<Nemesis> round = new ArrayList<>(nemeses);
         long end = System.nanoTime() + time.toNanos();
-        for (int i = 0; i < first.size() || System.nanoTime() < end; i++) {
-            injectFault(i < first.size() ? first.get(i) : nemeses.get(random.nextInt(nemeses.size())), random);
+        for (int i = 0; i < minFaults || System.nanoTime() - end < 0; i++) {
+            if (i % round.size() == 0) {
+                Collections.shuffle(round, random);
+            }
+            injectFault(round.get(i % round.size()), random);
         }
         awaitProgress();
     }

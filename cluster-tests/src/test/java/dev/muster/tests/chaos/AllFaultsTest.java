@@ -4,7 +4,6 @@ package dev.muster.tests.chaos;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.Seeds;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.chaos.Nemesis;
 import java.io.IOException;
@@ -36,8 +35,7 @@ final class AllFaultsTest {
 
     @Test
     void allFaultsUnderLoadViolateNoGuarantee(TestCluster cluster) throws IOException {
-        long seed = Seeds.next();
-        Chaos.run(cluster, Chaos.select(Nemesis.of(cluster), seed), Chaos.time(Duration.ofSeconds(100)), seed);
+        Chaos.runAll(cluster, Duration.ofSeconds(100));
     }
 
     static Stream<Chaos.FailedRun> failedRuns() {

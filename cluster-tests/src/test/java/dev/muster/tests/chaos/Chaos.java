@@ -3,8 +3,9 @@ package dev.muster.tests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.testing.Machine;
-import dev.muster.testing.Seeds;
+import dev.muster.support.Seeds;
+import dev.muster.support.Verdict;
+import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.chaos.ChaosRun;
 import dev.muster.testing.chaos.Nemesis;
@@ -20,18 +21,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs all clients while faults are injected, checks the history, and writes a report. Stateless. */
 final class Chaos {
-    private static final Logger LOG = LoggerFactory.getLogger(Chaos.class);
     private static final Path REPORTS = Path.of("target", "chaos");
     private static final int LEASE_HOLDERS = 2;
     private static final int LISTERS_PER_NODE = 3;
@@ -60,7 +57,7 @@ final class Chaos {
         List<FailedRun> all = readFailedRuns();
         return System.getProperty("chaos.kept", "one").equals("all")
                 ? all.stream()
-                : Stream.of(all.get(new Random(Seeds.next()).nextInt(all.size())));
+                : Stream.of(all.get(new Random(seed()).nextInt(all.size())));
     }
 
     private static List<FailedRun> readFailedRuns() {
@@ -75,21 +72,32 @@ final class Chaos {
         }
     }
 
-    /** Returns all faults, or as many as {@code -Dchaos.faults} requests. The seed selects them. */
-    static List<Nemesis> select(List<Nemesis> all, long seed) {
-        List<Nemesis> shuffled = new ArrayList<>(all);
-        Collections.shuffle(shuffled, new Random(seed));
-        return shuffled.subList(0, Math.min(all.size(), Integer.getInteger("chaos.faults", all.size())));
+    /** Returns the seed in {@code -Dchaos.seed}, or that of the commit. */
+    static long seed() {
+        return Seeds.of(ClusterTest.SEED_PROPERTY);
     }
 
-    /** Returns the duration in {@code -Dchaos.seconds}, or the default. */
-    static Duration time(Duration defaultTime) {
-        return Duration.ofSeconds(Long.getLong("chaos.seconds", defaultTime.toSeconds()));
+    /**
+     * Injects the types of faults that the host supports: as many as fit into {@code -Dchaos.seconds}, or without that
+     * property all of them, for at least this time. Fails if a guarantee is violated.
+     */
+    static void runAll(TestCluster cluster, Duration time) throws IOException {
+        Long seconds = Long.getLong("chaos.seconds");
+        if (seconds == null) {
+            run(cluster, Nemesis.of(cluster), time, seed());
+        } else {
+            run(cluster, Nemesis.of(cluster), 1, Duration.ofSeconds(seconds), seed());
+        }
     }
 
     /** Injects faults for this time, each type at least once. Fails if a guarantee is violated. */
     static void run(TestCluster cluster, List<Nemesis> nemeses, Duration time, long seed) throws IOException {
-        LOG.info("chaos seed={}", seed);
+        run(cluster, nemeses, nemeses.size(), time, seed);
+    }
+
+    private static void run(TestCluster cluster, List<Nemesis> nemeses, int minFaults, Duration time, long seed)
+            throws IOException {
+        Path folder = REPORTS.resolve(seed + "-" + cluster.folder().getFileName());
         ChaosRun run = new ChaosRun(cluster, seed);
         run.start();
         List<RawNode> nodes = Arrays.stream(cluster.network().endpoints())
@@ -99,17 +107,14 @@ final class Chaos {
         startListers(run, nodes);
         List<Violation> violations = new ArrayList<>();
         try {
-            run.injectFaults(nemeses, time);
-            violations.addAll(run.check(Machine.isFitForTiming() ? LEASE_GRACE : LEASE_GRACE.multipliedBy(3)));
+            run.injectFaults(nemeses, minFaults, time);
+            violations.addAll(run.check(LEASE_GRACE));
         } finally {
-            report(run, seed, violations);
+            report(run, folder, violations);
         }
-        assertThat(violations.stream().limit(MAX_SHOWN_VIOLATIONS))
-                .as(
-                        "%s, see %s",
-                        run.summary(violations),
-                        REPORTS.resolve(Long.toString(seed)).toAbsolutePath())
-                .isEmpty();
+        Verdict.require(() -> assertThat(violations.stream().limit(MAX_SHOWN_VIOLATIONS))
+                .as("%s, see %s", run.summary(violations), folder.toAbsolutePath())
+                .isEmpty());
     }
 
     /**
@@ -132,10 +137,10 @@ final class Chaos {
         }
     }
 
-    private static void report(ChaosRun run, long seed, List<Violation> violations) throws IOException {
+    private static void report(ChaosRun run, Path folder, List<Violation> violations) throws IOException {
         String summary = run.summary(violations);
         System.out.println(summary);
-        Path folder = Files.createDirectories(REPORTS.resolve(Long.toString(seed)));
+        Files.createDirectories(folder);
         List<Timeline.Mark> marks = violations.stream()
                 .map(violation -> new Timeline.Mark(
                         violation.where(), violation.at(), violation.guarantee().title() + ": " + violation.text()))

@@ -2,7 +2,6 @@
 package dev.muster.tests.chaos;
 
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.Seeds;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.chaos.Nemesis;
 import java.io.IOException;
@@ -13,11 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * The most important types of faults in a short run. CI omits this test, because {@link AllFaultsTest} injects these
- * faults and all others.
- */
-@Tag("brief")
+/** The most important types of faults. A short run of {@link AllFaultsTest} draws only some of them. */
+@Tag("chaos")
 @ClusterTest(
         tls = ClusterTest.Tls.RANDOM,
         badNetwork = true,
@@ -30,6 +26,6 @@ final class ChaosTest {
                 cluster,
                 List.of(Nemesis.KILL_LEADER, Nemesis.PAUSE_LEADER, Nemesis.ISOLATE_LEADER, Nemesis.LOSE_REPLIES),
                 Duration.ofSeconds(15),
-                Seeds.next());
+                Chaos.seed());
     }
 }

@@ -2,7 +2,6 @@
 package dev.muster.tests.chaos;
 
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.Seeds;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.chaos.Nemesis;
 import java.io.IOException;
@@ -30,13 +29,13 @@ final class FiveNodesTest {
                 cluster,
                 List.of(Nemesis.RING, Nemesis.KILL_MAJORITY, Nemesis.ISOLATE_LEADER),
                 Duration.ofSeconds(15),
-                Seeds.next());
+                Chaos.seed());
     }
 
     @Test
     @Tag("soak")
     @Timeout(value = 24, unit = TimeUnit.HOURS)
     void allFaultsOfFiveNodesViolateNoGuarantee(TestCluster cluster) throws IOException {
-        Chaos.run(cluster, Nemesis.of(cluster), Chaos.time(Duration.ofMinutes(10)), Seeds.next());
+        Chaos.runAll(cluster, Duration.ofMinutes(10));
     }
 }

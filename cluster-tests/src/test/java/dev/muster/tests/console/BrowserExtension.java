@@ -4,6 +4,7 @@ package dev.muster.tests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.testing.Programs;
+import dev.muster.testing.TestNode;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * has violated the security policy.
  */
 final class BrowserExtension implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+    private static final int HTTP_PORT_OFFSET = 2;
+
     private @Nullable Browser browser;
 
     Browser get() {
@@ -23,6 +26,14 @@ final class BrowserExtension implements BeforeAllCallback, AfterEachCallback, Af
             throw new IllegalStateException("the browser does not run");
         }
         return browser;
+    }
+
+    /** Shows a view of the console of this node in a wide window. */
+    Browser open(TestNode node, String view) {
+        Browser opened = get();
+        opened.resize(1_440, 900);
+        opened.open("http://127.0.0.1:" + (node.port() + HTTP_PORT_OFFSET) + "/#/" + view);
+        return opened;
     }
 
     @Override

@@ -16,7 +16,6 @@ import dev.muster.client.MusterLock;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
-import dev.muster.testing.Machine;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
@@ -35,16 +34,11 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The web console in Chromium, on a cluster with its own services. Skipped if Chromium is not installed. */
 @ClusterTest(settings = "expiry.budget-percent=100")
 final class ConsoleTest {
     private static final Duration RETRIES = Duration.ofSeconds(60);
-    private static final Logger LOG = LoggerFactory.getLogger(ConsoleTest.class);
-    private static final Duration MAX_FAILOVER = Duration.ofSeconds(2);
-    private static final int MAX_PAUSE_MILLIS = 200;
 
     @RegisterExtension
     static final BrowserExtension BROWSER = new BrowserExtension();
@@ -200,16 +194,10 @@ final class ConsoleTest {
         List<TestNode> followers = cluster.followers();
         Browser browser = open(followers.get(0), "");
         browser.awaitText("Last change of the leader");
-        long killed = System.nanoTime();
         leader.kill();
         browser.awaitText("replaced " + leader + " as the leader");
         browser.awaitText("The loss was noticed after");
         browser.awaitText(leader + " does not answer");
-        Duration delay = Duration.ofNanos(System.nanoTime() - killed);
-        LOG.info("the page shows the new leader {} ms after the kill", delay.toMillis());
-        if (Machine.isFitForTiming()) {
-            assertThat(delay).isLessThan(MAX_FAILOVER);
-        }
 
         followers.get(1).kill();
         browser.awaitText("this node reaches 1 of 3 nodes, and 2 are needed");
@@ -219,36 +207,11 @@ final class ConsoleTest {
 
     @Test
     @Tag("long")
-    void aThousandServicesWithManyChangesStayResponsive(TestCluster cluster) {
-        MusterClient client = cluster.client();
-        List<Change> changes = new ArrayList<>();
-        for (int i = 1; i <= 1_000; i++) {
-            changes.add(Change.register(instance("many-" + i, 1)));
-            if (changes.size() == 100) {
-                client.writeAll(changes);
-                changes.clear();
-            }
-        }
+    void oneOfAThousandServicesWithManyChangesIsFound(TestCluster cluster) {
+        registerAThousandServices(cluster.client());
         cluster.startSteadyWrites(20).awaitMore(20);
         Browser browser = open(cluster.node(1), "services");
         browser.awaitText("many-1");
-        int pause = browser.evaluate("""
-            new Promise((done) => {
-              const start = performance.now();
-              let last = start, longest = 0;
-              const tick = () => {
-                const now = performance.now();
-                longest = Math.max(longest, now - last);
-                last = now;
-                now < start + 2000 ? setTimeout(tick) : done(Math.round(longest));
-              };
-              tick();
-            })\
-            """).getAsInt();
-        LOG.info("the page was busy for up to {} ms", pause);
-        if (Machine.isFitForTiming()) {
-            assertThat(pause).isLessThan(MAX_PAUSE_MILLIS);
-        }
         browser.evaluate("document.querySelector('input').focus()");
         browser.type("many-777");
         await().until(browser::text, text -> text.contains("1 service\n") && text.contains("many-777"));
@@ -285,11 +248,19 @@ final class ConsoleTest {
         }
     }
 
+    static void registerAThousandServices(MusterClient client) {
+        List<Change> changes = new ArrayList<>();
+        for (int i = 1; i <= 1_000; i++) {
+            changes.add(Change.register(instance("many-" + i, 1)));
+            if (changes.size() == 100) {
+                client.writeAll(changes);
+                changes.clear();
+            }
+        }
+    }
+
     private static Browser open(TestNode node, String view) {
-        Browser browser = BROWSER.get();
-        browser.resize(1_440, 900);
-        browser.open("http://127.0.0.1:" + httpPort(node) + "/#/" + view);
-        return browser;
+        return BROWSER.open(node, view);
     }
 
     private static int httpPort(TestNode node) {

@@ -14,6 +14,7 @@ import dev.muster.client.ServiceView;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
+import dev.muster.testing.QuietMachine;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @ClusterTest(nodes = 1)
 @Tag("slow")
+@ExtendWith(QuietMachine.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class KeeperTimesTest {
     private static final int TRIALS = 50;

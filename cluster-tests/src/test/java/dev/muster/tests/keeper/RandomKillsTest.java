@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
 import dev.muster.client.MusterClient;
+import dev.muster.support.Seeds;
+import dev.muster.support.Verdict;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
@@ -49,9 +51,7 @@ final class RandomKillsTest {
                 register: {service: random, endpoints: {http: {host: 127.0.0.1, port: 8080}}}
                 restart: {backoff: 50ms, most: 50ms, budget: 1000}
                 """));
-        long seed = System.nanoTime();
-        System.out.println("random kills: seed " + seed);
-        SplittableRandom random = new SplittableRandom(seed);
+        SplittableRandom random = new SplittableRandom(Seeds.of(ClusterTest.SEED_PROPERTY));
         JavaChild keeper = host.keeper(cluster);
         int services = 0;
         int keepers = 0;
@@ -95,6 +95,11 @@ final class RandomKillsTest {
                 incidents.size(),
                 incidents.stream().filter(LoggedIncident::isBegin).count(),
                 incidents.stream().filter(LoggedIncident::isEnd).count());
+        int killedServices = services;
+        Verdict.require(() -> assertEachIsReportedOnce(incidents, killedServices));
+    }
+
+    private static void assertEachIsReportedOnce(List<LoggedIncident> incidents, int services) {
         assertThat(incidents.stream().map(LoggedIncident::line))
                 .as("each line of the journal, in order, once")
                 .containsExactlyElementsOf(

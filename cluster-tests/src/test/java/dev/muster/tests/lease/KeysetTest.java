@@ -13,6 +13,7 @@ import dev.muster.client.KeyspaceInfo;
 import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.LedgerRange;
 import dev.muster.client.MusterClient;
+import dev.muster.support.Verdict;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.JavaChild;
 import dev.muster.testing.Network;
@@ -122,7 +123,7 @@ final class KeysetTest {
                 .until(() -> numbers(process).size() >= before.size() + 40);
 
         List<Long> all = numbers(process);
-        assertThat(all).doesNotHaveDuplicates();
+        Verdict.require(() -> assertThat(all).doesNotHaveDuplicates());
         assertThat(all.subList(before.size(), all.size()))
                 .as("numbers of the next session")
                 .allMatch(number -> number >= highWater);
@@ -174,7 +175,8 @@ final class KeysetTest {
         List<List<Long>> taken = takers.stop();
         assertThat(lost).as("lost bytes of responses").isPositive();
         clients.forEach(MusterClient::close);
-        verifyNumbers(cluster.client().keyspaces().ledger(name), taken);
+        KeyLedger ledger = cluster.client().keyspaces().ledger(name);
+        Verdict.require(() -> verifyNumbers(ledger, taken));
     }
 
     /**

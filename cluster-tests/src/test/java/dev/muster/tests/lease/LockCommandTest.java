@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code muster lock} with real commands, which start further processes. */
+@Tag("long")
 @Timeout(300)
 final class LockCommandTest {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -103,7 +104,6 @@ final class LockCommandTest {
         assertThat(client.locks().map(LockHolder::lock)).containsExactly("jobs");
     }
 
-    @Tag("long")
     @Test
     void commandOfAPausedLockCommandEndsBeforeTheNextHolderBegins() throws IOException {
         // The command is killed a sixth of the ttl before the lock is free.
@@ -123,8 +123,7 @@ final class LockCommandTest {
     }
 
     private JavaChild lock(String name, String... arguments) {
-        // The first call of a new JVM can take longer than the default timeout.
-        Stream<String> command = Stream.of("lock", "--endpoints", registry.endpoint(), "--timeout", "60s");
+        Stream<String> command = Stream.of("lock", "--endpoints", registry.endpoint());
         return JavaChild.start(
                 folder,
                 name,

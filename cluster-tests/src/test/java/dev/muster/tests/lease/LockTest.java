@@ -9,12 +9,9 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterLock;
 import dev.muster.testing.ClusterTest;
-import dev.muster.testing.HoldLock;
 import dev.muster.testing.JavaChild;
-import dev.muster.testing.Machine;
 import dev.muster.testing.TestCluster;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,7 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holders of locks that are killed or paused, and a lock while the leader of the registry is killed. */
-@ClusterTest
+@Tag("long")
+@ClusterTest(embedded = true)
 final class LockTest {
     private static final Duration TTL = Duration.ofSeconds(3);
 
@@ -33,25 +31,20 @@ final class LockTest {
     private static final Pattern HELD = Pattern.compile("HELD ([0-9]+)");
 
     @Test
-    void lockOfAKilledProcessIsFreeAfterItsTtl(TestCluster cluster) {
-        JavaChild first = startHolder(cluster, "killed", TTL);
+    void lockOfAKilledProcessGoesToTheNextHolder(TestCluster cluster) {
+        JavaChild first = Holders.ofLock(cluster, "killed", TTL);
         CompletableFuture<MusterLock> next = next(cluster, "killed");
 
         first.kill();
-        long killed = System.nanoTime();
         MusterLock lock = next.join();
 
         assertThat(lock.token()).isGreaterThan(token(first));
-        if (Machine.isFitForTiming()) {
-            assertThat(Duration.ofNanos(System.nanoTime() - killed)).isLessThan(TTL.plusSeconds(1));
-        }
         lock.close();
     }
 
-    @Tag("long")
     @Test
     void pausedHolderHasLostTheLockWhenItContinues(TestCluster cluster) {
-        JavaChild first = startHolder(cluster, "paused", TTL);
+        JavaChild first = Holders.ofLock(cluster, "paused", TTL);
         CompletableFuture<MusterLock> next = next(cluster, "paused");
 
         first.pause();
@@ -64,10 +57,9 @@ final class LockTest {
         lock.close();
     }
 
-    @Tag("long")
     @Test
     void lateReleaseDoesNotFreeTheLockOfTheNextHolder(TestCluster cluster) {
-        JavaChild first = startHolder(cluster, "taken", Duration.ofMinutes(5));
+        JavaChild first = Holders.ofLock(cluster, "taken", Duration.ofMinutes(5));
 
         first.pause();
         cluster.client().writeDirect(Change.deregister(new InstanceKey("locks", "taken", "holder")));
@@ -85,7 +77,6 @@ final class LockTest {
         lock.close();
     }
 
-    @Tag("long")
     @Test
     void lockSurvivesAKilledLeader(TestCluster cluster) {
         MusterLock lock = cluster.client().lock(LockRequest.of("kept").ttl(LONG_TTL));
@@ -104,17 +95,6 @@ final class LockTest {
     private static boolean isRenewedAfter(long nanos, MusterLock lock) {
         long passed = System.nanoTime() - nanos;
         return passed + lock.remainingTime().toNanos() > LONG_TTL.toNanos() / 3 * 2;
-    }
-
-    private static JavaChild startHolder(TestCluster cluster, String lock, Duration ttl) {
-        JavaChild holder = JavaChild.start(
-                cluster.folder(),
-                "lock-" + lock,
-                HoldLock.class.getName(),
-                List.of(String.join(",", cluster.endpoints()), lock, Long.toString(ttl.toMillis())));
-        cluster.closedWithCluster(holder::kill);
-        holder.awaitOutput("HELD", SOON);
-        return holder;
     }
 
     private static CompletableFuture<MusterLock> next(TestCluster cluster, String lock) {

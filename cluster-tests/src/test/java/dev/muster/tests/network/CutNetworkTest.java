@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.NodeRole;
+import dev.muster.support.Verdict;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.Network;
 import dev.muster.testing.Readers;
@@ -66,7 +67,7 @@ final class CutNetworkTest {
 
         network.heal();
         writers.awaitMore(50);
-        assertThat(readers.stale()).isEmpty();
+        Verdict.require(() -> assertThat(readers.stale()).isEmpty());
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,10 +34,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A site is cut off under load, another one takes over with the followed backup, and the lost site returns. */
+@Tag("long")
 final class StandbyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CLUSTER = "registry";
@@ -51,6 +54,7 @@ final class StandbyTest {
     void standbySiteHasTheFollowedRevisionsAndTheReturningSiteEnds() throws IOException {
         try (TestCluster first = TestCluster.named("standby-first")
                 .clusterName(CLUSTER)
+                .embedded(true)
                 .badNetwork(true)
                 .start()) {
             first.client().keyspaces().create(KeyspaceSpec.of(WIDE).width(96));
@@ -76,11 +80,14 @@ final class StandbyTest {
 
             try (TestCluster second = TestCluster.named("standby-second")
                     .clusterName(CLUSTER)
+                    .embedded(true)
                     .restoredFrom(backup)
                     .start()) {
                 assertHasEveryWriteUpTo(promoted, load, second.client());
                 assertNumbersAreNew(load, second.client());
-                assertReturningSiteEnds(first, second);
+                first.nodes().forEach(node -> node.set("standby=" + endpoints(second)));
+                assertReturningSiteEndsBeforeItWrites(first);
+                assertSiteThatHasStartedEndsAtTheNextCheck(first, second);
                 assertThat(second.awaitLeader().status().position().epochOrdinal())
                         .isEqualTo(2);
             }
@@ -138,17 +145,33 @@ final class StandbyTest {
         assertThat(narrow.add(client.keyspace(NARROW).next())).isTrue();
     }
 
-    private static void assertReturningSiteEnds(TestCluster first, TestCluster second) throws IOException {
+    /** All nodes return at once, as after a power cut. */
+    private static void assertReturningSiteEndsBeforeItWrites(TestCluster first) throws IOException {
         Map<String, Long> before = data(first);
-        // One at a time: a node that is too slow to get an answer within 3 s starts, and then writes to its log.
+
+        assertAllNodesEnd(first, () -> first.nodes().forEach(TestNode::start));
+
+        assertThat(data(first)).isEqualTo(before);
+    }
+
+    /** Nodes start if they get no answer from the standby site in time. */
+    private static void assertSiteThatHasStartedEndsAtTheNextCheck(TestCluster first, TestCluster second) {
+        second.nodes().parallelStream().forEach(TestNode::kill);
+        first.nodes().forEach(TestNode::start);
+        first.awaitReady();
+
+        assertAllNodesEnd(first, second::heal);
+    }
+
+    private static void assertAllNodesEnd(TestCluster first, Runnable cause) {
+        Map<TestNode, Integer> logged = first.nodes().stream()
+                .collect(Collectors.toMap(node -> node, node -> node.logText().length()));
+        cause.run();
         for (TestNode node : first.nodes()) {
-            node.set("standby=" + endpoints(second));
-            node.start();
             assertThat(node.awaitExit(TIMEOUT).code()).as(node::logText).isEqualTo(REPLACED);
-            assertThat(node.logText())
+            assertThat(node.logText().substring(Objects.requireNonNull(logged.get(node))))
                     .contains("the standby site has taken over cluster " + CLUSTER, "muster recover FILE --data");
         }
-        assertThat(data(first)).isEqualTo(before);
     }
 
     /** Returns the log, the snapshots and the events of all nodes: each file with its time of change. */

@@ -8,6 +8,7 @@ import dev.muster.client.Change;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ProcessLock;
+import dev.muster.support.Verdict;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -50,10 +51,12 @@ final class UpgradeTest {
 
             MixedLoad.Result result = load.finish();
             System.out.println("figures: " + result);
+            Verdict.require(() -> {
+                assertThat(result.lost()).isEmpty();
+                assertThat(result.diverged()).isEmpty();
+                assertThat(result.duplicateNumbers()).isEmpty();
+            });
             assertThat(result.failed()).isEmpty();
-            assertThat(result.lost()).isEmpty();
-            assertThat(result.diverged()).isEmpty();
-            assertThat(result.duplicateNumbers()).isEmpty();
         }
     }
 

@@ -11,6 +11,8 @@ import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.StorageException;
+import dev.muster.support.Seeds;
+import dev.muster.support.Verdict;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -132,8 +134,7 @@ final class DamagedFolderTest {
 
     @Test
     void whateverIsDamagedIsRefusedOrServedRightlyByANodeAlone() throws IOException {
-        long seed = Long.getLong("damage.seed", System.nanoTime() & Integer.MAX_VALUE);
-        LOG.info("damage seed={}", seed);
+        long seed = Seeds.of("damage.seed");
         Random random = new Random(seed);
         Map<String, List<Path>> kinds = kinds();
         assertThat(kinds).containsOnlyKeys(KINDS);
@@ -148,7 +149,8 @@ final class DamagedFolderTest {
             all.add(tally);
         });
         LOG.info("damage of all folders: {}", all);
-        assertThat(wrong).as("wrong answers, seed %d", seed).isEmpty();
+        Verdict.require(() ->
+                assertThat(wrong).as("wrong answers, -Ddamage.seed=%d", seed).isEmpty());
     }
 
     private void damageAndStart(String kind, Path file, boolean flip, Random random, Tally tally) {

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.client.LockRequest;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterLock;
+import dev.muster.testing.ClusterTest;
+import dev.muster.testing.JavaChild;
+import dev.muster.testing.TestCluster;
+import dev.muster.testing.TestNode;
+import dev.muster.testing.Timed;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How long the instances and the locks of a killed process last. */
+@Timed
+@ClusterTest
+final class ExpiryTimesTest {
+    private static final Logger LOG = LoggerFactory.getLogger(ExpiryTimesTest.class);
+    private static final Duration TTL = Duration.ofSeconds(3);
+    private static final Duration MAX_EXPIRY = TTL.plusSeconds(1);
+    private static final Duration MAX_ELECTION_TIME = Duration.ofMillis(1_300);
+
+    @Test
+    void killedProcessIsListedForAtMostItsTtlAndASecond(TestCluster cluster) {
+        MusterClient observer = cluster.client();
+        JavaChild process = Holders.ofRegistration(cluster, "alone", "alone", TTL);
+
+        long killed = System.nanoTime();
+        process.kill();
+
+        // The last keep-alive was at most half a TTL before the kill.
+        assertThat(timeUntilGone(observer, "alone", killed)).isBetween(TTL.dividedBy(2), MAX_EXPIRY);
+    }
+
+    @Test
+    void killedLeaderDelaysAnExpiryByAtMostAnElection(TestCluster cluster) {
+        MusterClient observer = cluster.client();
+        JavaChild process = Holders.ofRegistration(cluster, "with-leader", "with-leader", TTL);
+        TestNode leader = cluster.awaitLeader();
+
+        long killed = System.nanoTime();
+        process.kill();
+        leader.kill();
+
+        assertThat(timeUntilGone(observer, "with-leader", killed)).isBetween(TTL, MAX_EXPIRY.plus(MAX_ELECTION_TIME));
+    }
+
+    @Test
+    void expiryBudgetIsUsedWithinTheTtlAndThreeSeconds(TestCluster cluster) {
+        MusterClient observer = cluster.client();
+
+        Fleet.register(cluster, "fleet", 10, TTL).keepAlive(List.of("i0"));
+
+        await("five of the nine silent instances have expired, and four are held")
+                .atMost(TTL.plusSeconds(3))
+                .until(() -> observer.lookup("fleet").held() == 4);
+        assertThat(observer.lookup("fleet").instances()).hasSize(5);
+    }
+
+    @Test
+    void lockOfAKilledProcessIsFreeWithinItsTtlAndASecond(TestCluster cluster) {
+        JavaChild first = Holders.ofLock(cluster, "killed", TTL);
+        CompletableFuture<MusterLock> next =
+                cluster.client().lockAsync(LockRequest.of("killed").maxWait(Duration.ofMinutes(1)));
+
+        long killed = System.nanoTime();
+        first.kill();
+
+        MusterLock lock = next.join();
+        assertThat(Duration.ofNanos(System.nanoTime() - killed)).isLessThan(MAX_EXPIRY);
+        lock.close();
+    }
+
+    private static Duration timeUntilGone(MusterClient observer, String service, long killed) {
+        await(service + " is empty")
+                .ignoreException(MusterException.class)
+                .until(() -> observer.lookup(service).instances().isEmpty());
+        Duration listed = Duration.ofNanos(System.nanoTime() - killed);
+        LOG.info("{} with a lease of {} ms was listed for {} ms", service, TTL.toMillis(), listed.toMillis());
+        return listed;
+    }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests.lease;
+
+import dev.muster.testing.HoldLock;
+import dev.muster.testing.HoldRegistration;
+import dev.muster.testing.JavaChild;
+import dev.muster.testing.TestCluster;
+import java.time.Duration;
+import java.util.List;
+
+/** Starts client processes that hold a registration or a lock. They end with the test. Stateless. */
+final class Holders {
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
+    private Holders() {}
+
+    /** Returns a process that has registered the instance {@code a} of this service. */
+    static JavaChild ofRegistration(TestCluster cluster, String name, String service, Duration ttl) {
+        List<String> arguments = List.of(endpoints(cluster), service, "a", Long.toString(ttl.toMillis()));
+        return start(cluster, name, HoldRegistration.class, arguments, "STATE REGISTERED");
+    }
+
+    /** Returns a process that holds this lock. */
+    static JavaChild ofLock(TestCluster cluster, String lock, Duration ttl) {
+        List<String> arguments = List.of(endpoints(cluster), lock, Long.toString(ttl.toMillis()));
+        return start(cluster, "lock-" + lock, HoldLock.class, arguments, "HELD");
+    }
+
+    private static JavaChild start(
+            TestCluster cluster, String name, Class<?> program, List<String> arguments, String readyText) {
+        JavaChild process = JavaChild.start(cluster.folder(), name, program.getName(), arguments);
+        cluster.closedWithCluster(() -> {
+            if (process.isAlive()) {
+                process.kill();
+            }
+        });
+        process.awaitOutput(readyText, START_TIMEOUT);
+        return process;
+    }
+
+    private static String endpoints(TestCluster cluster) {
+        return String.join(",", cluster.endpoints());
+    }
+}
