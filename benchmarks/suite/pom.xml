@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
+      <artifactId>test-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.muster</groupId>
       <artifactId>registry-server</artifactId>
       <exclusions>
         <!-- slf4j-nop disables logging. The ZooKeeper servers use this class path, too. -->

@@ -14,6 +14,7 @@ import dev.muster.bench.system.Ports;
 import dev.muster.bench.system.RetryingWriter;
 import dev.muster.bench.system.Target;
 import dev.muster.bench.system.Watches;
+import dev.muster.support.FreePorts;
 import io.grpc.ManagedChannel;
 import java.io.File;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ public final class EtcdCluster implements Cluster {
     public static final Kind SHORT_TIMEOUT =
             new EtcdKind("etcd 30/300", List.of("--heartbeat-interval=30", "--election-timeout=300"));
 
-    private static final int BASE = 27540;
+    private static final int BASE = FreePorts.forNodes(Ports.NODES);
 
     private final List<Node> nodes = new ArrayList<>();
     private final List<ManagedChannel> admin = new ArrayList<>();

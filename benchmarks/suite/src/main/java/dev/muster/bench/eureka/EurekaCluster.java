@@ -10,6 +10,7 @@ import dev.muster.bench.system.Ports;
 import dev.muster.bench.system.RetryingWriter;
 import dev.muster.bench.system.Target;
 import dev.muster.bench.system.Watches;
+import dev.muster.support.FreePorts;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ public final class EurekaCluster implements Cluster {
         }
     };
 
-    private static final int PORT = 27740;
+    private static final int PORT = FreePorts.next();
     private static final String UNSUPPORTED = "Eureka does not support this";
 
     private final List<Node> nodes = new ArrayList<>();

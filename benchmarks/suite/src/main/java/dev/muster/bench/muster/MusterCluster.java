@@ -12,6 +12,7 @@ import dev.muster.bench.system.RetryingWriter;
 import dev.muster.bench.system.Target;
 import dev.muster.bench.system.Watches;
 import dev.muster.client.MusterClient;
+import dev.muster.support.FreePorts;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Role;
 import dev.muster.v1.StatusRequest;
@@ -32,17 +33,19 @@ import org.jspecify.annotations.Nullable;
 
 /** A cluster of Muster nodes, started by the launcher with the preset {@code local}. */
 public final class MusterCluster implements Cluster {
+    private static final int MAX_NODES = 5;
+
     /** Three nodes. */
     public static final Kind KIND =
             new MusterKind("Muster", "muster.launcher", Ports.NODES, List.of("--eureka=on", "--xds=on"));
 
     /** Five nodes. */
-    public static final Kind FIVE_NODES = new MusterKind("Muster, 5 nodes", "muster.launcher", 5, List.of());
+    public static final Kind FIVE_NODES = new MusterKind("Muster, 5 nodes", "muster.launcher", MAX_NODES, List.of());
 
     /** Three nodes of the previous release. The load comes from the client of the current release. */
     public static final Kind PREVIOUS = new MusterKind("previous release", "previous.launcher", Ports.NODES, List.of());
 
-    private static final int BASE = 27440;
+    private static final int BASE = FreePorts.forNodes(MAX_NODES);
     private static final int HTTP_OFFSET = 2;
 
     /** The HTTP port of the first node. */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Assigns ports to the nodes of a cluster, ten to each node. Stateless. */
+/** The ports of the nodes of a cluster, ten for each node, from a base of {@link dev.muster.support.FreePorts}. Stateless. */
 public final class Ports {
     /** The default number of nodes. */
     public static final int NODES = 3;
@@ -21,8 +21,8 @@ public final class Ports {
     }
 
     /**
-     * Checks that no process listens on the port. Otherwise clients could connect to a server of an earlier, killed
-     * run.
+     * Checks that no process listens on the port. Otherwise clients could connect to a server of an earlier
+     * measurement.
      *
      * @throws IOException if the port is in use
      */
@@ -31,7 +31,8 @@ public final class Ports {
             socket.bind(new InetSocketAddress(host, port));
         } catch (IOException e) {
             throw new IOException(
-                    "port " + port + " of " + host + " is in use, perhaps by a server that an earlier run has left;"
+                    "port " + port + " of " + host
+                            + " is in use, perhaps by a server that an earlier measurement has left;"
                             + " end that process",
                     e);
         }

@@ -10,6 +10,7 @@ import dev.muster.bench.system.Ports;
 import dev.muster.bench.system.RetryingWriter;
 import dev.muster.bench.system.Target;
 import dev.muster.bench.system.Watches;
+import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * and session timeouts, which the workloads need.
  */
 public final class ZooKeeperCluster implements Cluster {
-    private static final int BASE = 27640;
+    private static final int BASE = FreePorts.forNodes(Ports.NODES);
     private static final int SESSION_MILLIS = 30_000;
     private static final Pattern ZXID = Pattern.compile("Zxid: 0x([0-9a-f]+)");
 
