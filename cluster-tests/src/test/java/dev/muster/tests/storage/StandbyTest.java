@@ -54,7 +54,6 @@ final class StandbyTest {
     void standbySiteHasTheFollowedRevisionsAndTheReturningSiteEnds() throws IOException {
         try (TestCluster first = TestCluster.named("standby-first")
                 .clusterName(CLUSTER)
-                .embedded(true)
                 .badNetwork(true)
                 .start()) {
             first.client().keyspaces().create(KeyspaceSpec.of(WIDE).width(96));
@@ -86,8 +85,11 @@ final class StandbyTest {
                 assertHasEveryWriteUpTo(promoted, load, second.client());
                 assertNumbersAreNew(load, second.client());
                 first.nodes().forEach(node -> node.set("standby=" + endpoints(second)));
-                assertReturningSiteEndsBeforeItWrites(first);
-                assertSiteThatHasStartedEndsAtTheNextCheck(first, second);
+                assertReturningNodeEndsBeforeItWrites(first);
+                // All nodes return at once, as after a power cut. A slow one gets no answer in time, and starts.
+                assertNodesEnd(first.nodes(), () -> first.nodes().forEach(TestNode::start));
+                assertStartedNodesEndAtTheNextCheck(first.nodes(), second);
+                assertStartedNodesEndAtTheNextCheck(List.of(first.node(1)), second);
                 assertThat(second.awaitLeader().status().position().epochOrdinal())
                         .isEqualTo(2);
             }
@@ -145,29 +147,30 @@ final class StandbyTest {
         assertThat(narrow.add(client.keyspace(NARROW).next())).isTrue();
     }
 
-    /** All nodes return at once, as after a power cut. */
-    private static void assertReturningSiteEndsBeforeItWrites(TestCluster first) throws IOException {
+    private static void assertReturningNodeEndsBeforeItWrites(TestCluster first) throws IOException {
         Map<String, Long> before = data(first);
 
-        assertAllNodesEnd(first, () -> first.nodes().forEach(TestNode::start));
+        assertNodesEnd(List.of(first.node(1)), first.node(1)::start);
 
         assertThat(data(first)).isEqualTo(before);
     }
 
-    /** Nodes start if they get no answer from the standby site in time. */
-    private static void assertSiteThatHasStartedEndsAtTheNextCheck(TestCluster first, TestCluster second) {
+    /** The nodes start while the standby site is down. */
+    private static void assertStartedNodesEndAtTheNextCheck(List<TestNode> nodes, TestCluster second) {
         second.nodes().parallelStream().forEach(TestNode::kill);
-        first.nodes().forEach(TestNode::start);
-        first.awaitReady();
+        nodes.forEach(TestNode::start);
+        await("the nodes answer")
+                .pollInterval(Duration.ofMillis(100))
+                .until(() -> nodes.stream().allMatch(node -> node.findStatus().isPresent()));
 
-        assertAllNodesEnd(first, second::heal);
+        assertNodesEnd(nodes, second::heal);
     }
 
-    private static void assertAllNodesEnd(TestCluster first, Runnable cause) {
-        Map<TestNode, Integer> logged = first.nodes().stream()
+    private static void assertNodesEnd(List<TestNode> nodes, Runnable cause) {
+        Map<TestNode, Integer> logged = nodes.stream()
                 .collect(Collectors.toMap(node -> node, node -> node.logText().length()));
         cause.run();
-        for (TestNode node : first.nodes()) {
+        for (TestNode node : nodes) {
             assertThat(node.awaitExit(TIMEOUT).code()).as(node::logText).isEqualTo(REPLACED);
             assertThat(node.logText().substring(Objects.requireNonNull(logged.get(node))))
                     .contains("the standby site has taken over cluster " + CLUSTER, "muster recover FILE --data");
