@@ -555,6 +555,7 @@
               <!-- Several packages share these classes, but they are no API. -->
               <excludePackageNames>
                 dev.muster.client.internal,
+                dev.muster.client.internal.*,
                 dev.muster.server.rpc.access,
                 dev.muster.server.rpc.service,
                 dev.muster.server.rpc.session,

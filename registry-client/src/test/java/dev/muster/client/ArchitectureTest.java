@@ -109,11 +109,8 @@ class ArchitectureTest {
         noClasses().should().callMethod(Thread.class, "sleep", long.class).check(tests);
     }
 
-    @Test
-    void everyPackageIsNullMarked() {
-        JavaClasses all = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("dev.muster.client");
+    @ArchTest
+    static void everyPackageIsNullMarked(JavaClasses all) {
         List<JavaPackage> packages =
                 all.stream().map(JavaClass::getPackage).distinct().toList();
 

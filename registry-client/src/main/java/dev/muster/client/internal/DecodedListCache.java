@@ -4,6 +4,7 @@ package dev.muster.client.internal;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.internal.mapping.InstanceMapper;
 import dev.muster.v1.Instance;
 import dev.muster.v1.LookupRequest;
 import java.util.ArrayList;

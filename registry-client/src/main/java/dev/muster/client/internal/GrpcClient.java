@@ -26,6 +26,37 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSummary;
 import dev.muster.client.ServiceView;
 import dev.muster.client.WriteResult;
+import dev.muster.client.internal.admin.GrpcAccessAdmin;
+import dev.muster.client.internal.admin.GrpcBackups;
+import dev.muster.client.internal.admin.GrpcClusterAdmin;
+import dev.muster.client.internal.connection.ChannelFactory;
+import dev.muster.client.internal.connection.ClusterSurvey;
+import dev.muster.client.internal.connection.ConnectionMonitor;
+import dev.muster.client.internal.connection.Discovery;
+import dev.muster.client.internal.connection.HomeCluster;
+import dev.muster.client.internal.connection.NewestSslContext;
+import dev.muster.client.internal.connection.NodePool;
+import dev.muster.client.internal.connection.TokenInterceptor;
+import dev.muster.client.internal.connection.UnaryCalls;
+import dev.muster.client.internal.event.GrpcEventLog;
+import dev.muster.client.internal.keyspace.GrpcKeyspaces;
+import dev.muster.client.internal.keyspace.PrefetchedKeys;
+import dev.muster.client.internal.lock.GrpcLocks;
+import dev.muster.client.internal.lock.LockAttempt;
+import dev.muster.client.internal.loop.Backoff;
+import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.client.internal.loop.CallbackExecutor;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.loop.NettyEventLoop;
+import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.registration.Claim;
+import dev.muster.client.internal.registration.GrpcRegistrations;
+import dev.muster.client.internal.session.PendingWrite;
+import dev.muster.client.internal.session.Session;
+import dev.muster.client.internal.view.DiskCache;
+import dev.muster.client.internal.view.LiveView;
+import dev.muster.client.internal.view.WatchStream;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.Request;
@@ -58,7 +89,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A write goes through {@link Session} to the leader.
- *   <li>A {@link MaintainedRegistration} writes the same way.
+ *   <li>A {@code MaintainedRegistration} writes the same way.
  *   <li>A linearizable lookup shares the stream of the session while it is open. Any other read goes through
  *       {@link UnaryCalls} to any node.
  *   <li>A view is a {@link LiveView}, fed by the {@link WatchStream}.

@@ -2,6 +2,7 @@
 package dev.muster.client.internal;
 
 import dev.muster.client.ServiceSummary;
+import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.v1.ListServicesResponse;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -16,13 +16,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Counts calls at the client. A node sees them later, and does not know when its answers have arrived. Thread-safe. */
-final class CallCounter implements ClientInterceptor {
+public final class CallCounter implements ClientInterceptor {
     private final AtomicInteger streams = new AtomicInteger();
     /** The address of each unanswered call. */
     private final Queue<String> unanswered = new ConcurrentLinkedQueue<>();
 
+    /** The address of each stream that has neither delivered a frame nor ended. */
+    private final Queue<String> newStreams = new ConcurrentLinkedQueue<>();
+
     /** The number of streams that the client has begun. */
-    int streams() {
+    public int streams() {
         return streams.get();
     }
 
@@ -32,27 +35,59 @@ final class CallCounter implements ClientInterceptor {
     }
 
     /** The number of those calls to this node. */
-    int unanswered(String address) {
+    public int unanswered(String address) {
         return Collections.frequency(unanswered, address);
+    }
+
+    /** Whether a stream to this node has neither delivered a frame nor ended. */
+    public boolean awaitsFirstFrame(String address) {
+        return newStreams.contains(address);
     }
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         ClientCall<Q, R> call = next.newCall(method, options);
-        if (method.getType() != MethodDescriptor.MethodType.UNARY) {
+        boolean unary = method.getType() == MethodDescriptor.MethodType.UNARY;
+        if (!unary) {
             streams.incrementAndGet();
-            return call;
         }
         return new SimpleForwardingClientCall<Q, R>(call) {
             @Override
             public void start(ClientCall.Listener<R> listener, Metadata headers) {
-                unanswered.add(next.authority());
-                super.start(counting(listener, next.authority()), headers);
+                String address = next.authority();
+                super.start(unary ? counting(listener, address) : untilFirstFrame(listener, address), headers);
+            }
+        };
+    }
+
+    private <R> ClientCall.Listener<R> untilFirstFrame(ClientCall.Listener<R> listener, String address) {
+        newStreams.add(address);
+        return new SimpleForwardingClientCallListener<R>(listener) {
+            private boolean isNew = true;
+
+            @Override
+            public void onMessage(R frame) {
+                super.onMessage(frame);
+                heard();
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                super.onClose(status, trailers);
+                heard();
+            }
+
+            private void heard() {
+                if (isNew) {
+                    isNew = false;
+                    newStreams.remove(address);
+                }
             }
         };
     }
 
     private <R> ClientCall.Listener<R> counting(ClientCall.Listener<R> listener, String address) {
+        unanswered.add(address);
         return new SimpleForwardingClientCallListener<R>(listener) {
             @Override
             public void onClose(Status status, Metadata trailers) {

@@ -17,6 +17,7 @@ import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSummary;
+import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.Error;
 import dev.muster.v1.Header;

@@ -3,6 +3,7 @@ package dev.muster.client.internal;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.status.ErrorStatus;
 import dev.muster.support.FreePorts;
 import dev.muster.v1.ClientFrame;
@@ -56,78 +57,79 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** A scripted node on a real port. Tests take the streams that clients open, and define the answers to unary calls. */
-final class FakeNode implements AutoCloseable {
-    static final long TIMEOUT_SECONDS = 20;
+public final class FakeNode implements AutoCloseable {
+    public static final long TIMEOUT_SECONDS = 20;
 
     /** The number of connections that clients have opened. */
     final AtomicInteger connections = new AtomicInteger();
 
-    final BlockingQueue<FakeSession> sessions = new LinkedBlockingQueue<>();
-    final BlockingQueue<FakeWatch> watches = new LinkedBlockingQueue<>();
+    public final BlockingQueue<FakeSession> sessions = new LinkedBlockingQueue<>();
+    public final BlockingQueue<FakeWatch> watches = new LinkedBlockingQueue<>();
     final BlockingQueue<FakeTail> tails = new LinkedBlockingQueue<>();
-    volatile Function<ListEventsRequest, ListEventsResponse> listEvents =
+    public volatile Function<ListEventsRequest, ListEventsResponse> listEvents =
             request -> ListEventsResponse.getDefaultInstance();
-    volatile Function<LookupRequest, LookupResponse> lookup = request -> {
+    public volatile Function<LookupRequest, LookupResponse> lookup = request -> {
         throw ErrorStatus.of(ErrorMapper.error(dev.muster.v1.Reason.REASON_UNAVAILABLE, "no leader"));
     };
-    volatile Function<RegisterRequest, RegisterResponse> register = request -> RegisterResponse.getDefaultInstance();
+    public volatile Function<RegisterRequest, RegisterResponse> register =
+            request -> RegisterResponse.getDefaultInstance();
     volatile Function<ListServicesRequest, ListServicesResponse> listServices =
             request -> ListServicesResponse.getDefaultInstance();
-    volatile Function<GrantLeaseRequest, GrantLeaseResponse> grantLease =
+    public volatile Function<GrantLeaseRequest, GrantLeaseResponse> grantLease =
             request -> GrantLeaseResponse.getDefaultInstance();
-    volatile Function<KeepAliveRequest, KeepAliveResponse> keepAlive =
+    public volatile Function<KeepAliveRequest, KeepAliveResponse> keepAlive =
             request -> KeepAliveResponse.getDefaultInstance();
-    final BlockingQueue<Long> revokedLeases = new LinkedBlockingQueue<>();
-    volatile Function<StatusRequest, StatusResponse> status = request -> StatusResponse.getDefaultInstance();
-    volatile Function<MembersRequest, MembersResponse> members = request -> MembersResponse.getDefaultInstance();
+    public final BlockingQueue<Long> revokedLeases = new LinkedBlockingQueue<>();
+    public volatile Function<StatusRequest, StatusResponse> status = request -> StatusResponse.getDefaultInstance();
+    public volatile Function<MembersRequest, MembersResponse> members = request -> MembersResponse.getDefaultInstance();
 
     private final InetAddress host;
     private final int port;
     private Server server;
 
-    FakeNode() {
+    public FakeNode() {
         this(InetAddress.getLoopbackAddress());
     }
 
     /** Uses another address of this machine. */
-    FakeNode(InetAddress host) {
+    public FakeNode(InetAddress host) {
         this.host = host;
         server = start(FreePorts.next());
         port = server.getPort();
     }
 
     /** Uses another address of this machine and a given port, for several nodes with the same host name. */
-    FakeNode(InetAddress host, int port) {
+    public FakeNode(InetAddress host, int port) {
         this.host = host;
         this.port = port;
         server = start(port);
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
-    String address() {
+    public String address() {
         return (host instanceof Inet6Address ? "[::1]" : host.getHostAddress()) + ":" + port;
     }
 
     /** Returns the next session stream that a client opens. */
-    FakeSession nextSession() {
+    public FakeSession nextSession() {
         return take(sessions, "a session's stream");
     }
 
     /** Returns the next watch stream that a client opens. */
-    FakeWatch nextWatch() {
+    public FakeWatch nextWatch() {
         return take(watches, "a stream of views");
     }
 
     /** Returns the next event stream that a client opens. */
-    FakeTail nextTail() {
+    public FakeTail nextTail() {
         return take(tails, "a feed of events");
     }
 
     /** Stops the server and breaks all its connections. */
-    void kill() {
+    public void kill() {
         server.shutdownNow();
         try {
             server.awaitTermination();
@@ -140,7 +142,7 @@ final class FakeNode implements AutoCloseable {
      * Starts again on the same port. The event loop releases the port a moment after the server has ended, so this may
      * need several attempts.
      */
-    void restart() {
+    public void restart() {
         server = await().atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .ignoreExceptionsMatching(inUse -> inUse instanceof UncheckedIOException)
                 .until(() -> start(port), Objects::nonNull);
@@ -151,7 +153,7 @@ final class FakeNode implements AutoCloseable {
         kill();
     }
 
-    static <T> T take(BlockingQueue<T> queue, String what) {
+    public static <T> T take(BlockingQueue<T> queue, String what) {
         try {
             T taken = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (taken == null) {

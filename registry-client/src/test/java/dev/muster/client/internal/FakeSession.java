@@ -3,6 +3,7 @@ package dev.muster.client.internal;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.v1.BatchResponse;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
@@ -32,16 +33,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The server side of a session stream. */
-final class FakeSession implements StreamObserver<ClientFrame> {
-    static final String CLUSTER = "c1";
-    static final long EPOCH = 77;
+public final class FakeSession implements StreamObserver<ClientFrame> {
+    public static final String CLUSTER = "c1";
+    public static final long EPOCH = 77;
 
     /** All frames after the hello. */
-    final List<ClientFrame> frames = new CopyOnWriteArrayList<>();
+    public final List<ClientFrame> frames = new CopyOnWriteArrayList<>();
 
-    final CompletableFuture<Void> ended = new CompletableFuture<>();
+    public final CompletableFuture<Void> ended = new CompletableFuture<>();
     /** Whether keep-alives are answered immediately. */
-    volatile boolean keepsAlive = true;
+    public volatile boolean keepsAlive = true;
 
     private final BlockingQueue<ClientHello> hellos = new LinkedBlockingQueue<>();
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
@@ -55,25 +56,25 @@ final class FakeSession implements StreamObserver<ClientFrame> {
     /**
      * Waits for the hello. Returns false if the client has abandoned the stream, which can happen on a busy machine.
      */
-    boolean awaitHello() {
+    public boolean awaitHello() {
         await().atMost(FakeNode.TIMEOUT_SECONDS, TimeUnit.SECONDS).until(() -> ended.isDone() || !hellos.isEmpty());
         return !ended.isDone();
     }
 
-    boolean hasHello() {
+    public boolean hasHello() {
         return !hellos.isEmpty();
     }
 
-    ClientHello hello() {
+    public ClientHello hello() {
         return FakeNode.take(hellos, "hello");
     }
 
     /** Takes the hello and answers it. */
-    ClientHello answerHello(long session) {
+    public ClientHello answerHello(long session) {
         return answerHello(session, "", EPOCH);
     }
 
-    ClientHello answerHello(long session, String leader, long epoch) {
+    public ClientHello answerHello(long session, String leader, long epoch) {
         ClientHello hello = hello();
         ServerHello.Builder answer = hello(session).setTtlMillis(hello.getTtlMillis());
         answer.getHeaderBuilder().setEpochId(epoch);
@@ -82,7 +83,7 @@ final class FakeSession implements StreamObserver<ClientFrame> {
     }
 
     /** Creates the answer to a hello. */
-    static ServerHello.Builder hello(long session) {
+    public static ServerHello.Builder hello(long session) {
         return ServerHello.newBuilder()
                 .setHeader(Header.newBuilder().setEpochId(EPOCH).setEpochOrdinal(1))
                 .setClusterId(CLUSTER)
@@ -90,31 +91,31 @@ final class FakeSession implements StreamObserver<ClientFrame> {
                 .setSession(session);
     }
 
-    Request request() {
+    public Request request() {
         return FakeNode.take(requests, "request");
     }
 
-    List<Request> requests(int count) {
+    public List<Request> requests(int count) {
         return Stream.generate(this::request).limit(count).toList();
     }
 
-    boolean hasRequest() {
+    public boolean hasRequest() {
         return !requests.isEmpty();
     }
 
-    void send(ServerFrame.Builder frame) {
+    public void send(ServerFrame.Builder frame) {
         synchronized (out) {
             out.onNext(frame.build());
         }
     }
 
-    void reply(long correlation, Result.Builder result) {
+    public void reply(long correlation, Result.Builder result) {
         send(ServerFrame.newBuilder()
                 .addReplies(Reply.newBuilder().setCorrelation(correlation).setResult(result)));
     }
 
     /** Answers the request with success. */
-    void accept(Request request, long number) {
+    public void accept(Request request, long number) {
         Header.Builder header =
                 Header.newBuilder().setEpochId(EPOCH).setEpochOrdinal(1).setRevision(number);
         Result.Builder result = Result.newBuilder();
@@ -135,22 +136,22 @@ final class FakeSession implements StreamObserver<ClientFrame> {
         reply(request.getCorrelation(), result);
     }
 
-    void refuse(Request request, Reason reason) {
+    public void refuse(Request request, Reason reason) {
         refuse(request, ErrorMapper.error(reason, "refused as " + reason));
     }
 
-    void refuse(Request request, Error error) {
+    public void refuse(Request request, Error error) {
         reply(request.getCorrelation(), Result.newBuilder().setError(error));
     }
 
     /** Ends the stream with an error, and waits until the client has processed it. */
-    void end(Error error) {
+    public void end(Error error) {
         send(ServerFrame.newBuilder().setEnd(error));
         ended.orTimeout(FakeNode.TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     /** Breaks the stream without an error of the registry. */
-    void drop() {
+    public void drop() {
         synchronized (out) {
             out.onError(Status.UNAVAILABLE.withDescription("dropped").asRuntimeException());
         }
@@ -183,7 +184,7 @@ final class FakeSession implements StreamObserver<ClientFrame> {
     }
 
     /** Returns the number of keep-alives that the client has sent. */
-    long keepAlives() {
+    public long keepAlives() {
         return frames.stream().filter(ClientFrame::getKeepAlive).count();
     }
 }

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
 /** The server side of an event stream. */
-final class FakeTail {
-    final TailEventsRequest request;
-    final CompletableFuture<Void> ended = new CompletableFuture<>();
+public final class FakeTail {
+    public final TailEventsRequest request;
+    public final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final ServerCallStreamObserver<TailEventsResponse> out;
 
     FakeTail(TailEventsRequest request, ServerCallStreamObserver<TailEventsResponse> out) {
@@ -25,11 +25,11 @@ final class FakeTail {
     }
 
     /** Returns the resume token after this event. */
-    static ByteString token(long last) {
+    public static ByteString token(long last) {
         return ByteString.copyFromUtf8("behind " + last);
     }
 
-    static Event event(long sequence) {
+    public static Event event(long sequence) {
         return Event.newBuilder()
                 .setSequence(sequence)
                 .setRevision(sequence)
@@ -42,7 +42,7 @@ final class FakeTail {
     /**
      * Sends the events from first to last, both inclusive, in one frame. The frame is empty if last is less than first.
      */
-    void send(long first, long last) {
+    public void send(long first, long last) {
         TailEventsResponse.Builder frame = TailEventsResponse.newBuilder().setResumeToken(token(last));
         LongStream.rangeClosed(first, last).forEach(sequence -> frame.addEvents(event(sequence)));
         synchronized (out) {
@@ -50,7 +50,7 @@ final class FakeTail {
         }
     }
 
-    void fail(Error error) {
+    public void fail(Error error) {
         synchronized (out) {
             out.onError(ErrorStatus.of(error));
         }

@@ -2,6 +2,7 @@
 package dev.muster.client.internal;
 
 import com.google.protobuf.ByteString;
+import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.Header;
 import dev.muster.v1.Instance;
@@ -25,12 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** The server side of a watch stream. */
-final class FakeWatch implements StreamObserver<WatchRequest> {
-    static final String CLUSTER = "c1";
-    static final long EPOCH = 77;
+public final class FakeWatch implements StreamObserver<WatchRequest> {
+    public static final String CLUSTER = "c1";
+    public static final long EPOCH = 77;
 
-    final CompletableFuture<Void> ended = new CompletableFuture<>();
-    final BlockingQueue<Long> unsubscribed = new LinkedBlockingQueue<>();
+    public final CompletableFuture<Void> ended = new CompletableFuture<>();
+    public final BlockingQueue<Long> unsubscribed = new LinkedBlockingQueue<>();
 
     private final BlockingQueue<WatchHello> hellos = new LinkedBlockingQueue<>();
     private final BlockingQueue<Subscribe> subscriptions = new LinkedBlockingQueue<>();
@@ -44,21 +45,21 @@ final class FakeWatch implements StreamObserver<WatchRequest> {
         out.setOnCancelHandler(() -> ended.complete(null));
     }
 
-    boolean hasHello() {
+    public boolean hasHello() {
         return !hellos.isEmpty();
     }
 
     /** Returns the hello, which has to have arrived, without taking it. */
-    WatchHello peekHello() {
+    public WatchHello peekHello() {
         return hellos.element();
     }
 
     /** Takes the hello and answers it. */
-    WatchHello answerHello() {
+    public WatchHello answerHello() {
         return answerHello(CLUSTER);
     }
 
-    WatchHello answerHello(String cluster) {
+    public WatchHello answerHello(String cluster) {
         WatchHello hello = FakeNode.take(hellos, "hello");
         send(WatchResponse.newBuilder()
                 .setHello(WatchHelloReply.newBuilder().setHeader(header(0)).setClusterId(cluster)));
@@ -66,27 +67,27 @@ final class FakeWatch implements StreamObserver<WatchRequest> {
     }
 
     /** Sets the epoch of the next frames. */
-    FakeWatch epoch(long id, long ordinal) {
+    public FakeWatch epoch(long id, long ordinal) {
         epochId = id;
         epochOrdinal = ordinal;
         return this;
     }
 
     /** Sets the age in the next frames; -1 for unknown. */
-    FakeWatch age(long millis) {
+    public FakeWatch age(long millis) {
         ageMillis = millis;
         return this;
     }
 
-    Subscribe subscription() {
+    public Subscribe subscription() {
         return FakeNode.take(subscriptions, "subscription");
     }
 
-    boolean hasSubscription() {
+    public boolean hasSubscription() {
         return !subscriptions.isEmpty();
     }
 
-    void snapshot(long watch, long revision, String... ids) {
+    public void snapshot(long watch, long revision, String... ids) {
         send(WatchResponse.newBuilder()
                 .setSnapshot(WatchSnapshot.newBuilder()
                         .setWatch(watch)
@@ -95,7 +96,7 @@ final class FakeWatch implements StreamObserver<WatchRequest> {
                         .setResumeToken(token(revision))));
     }
 
-    void delta(long watch, long from, long to, List<String> changed, List<String> removed) {
+    public void delta(long watch, long from, long to, List<String> changed, List<String> removed) {
         send(WatchResponse.newBuilder()
                 .setDelta(WatchDelta.newBuilder()
                         .setWatch(watch)
@@ -106,24 +107,24 @@ final class FakeWatch implements StreamObserver<WatchRequest> {
                         .setResumeToken(token(to))));
     }
 
-    void progress(long revision) {
+    public void progress(long revision) {
         send(WatchResponse.newBuilder().setProgress(WatchProgress.newBuilder().setHeader(header(revision))));
     }
 
-    void refuse(long watch, Reason reason) {
+    public void refuse(long watch, Reason reason) {
         send(WatchResponse.newBuilder()
                 .setError(WatchError.newBuilder()
                         .setWatch(watch)
                         .setError(ErrorMapper.error(reason, "refused as " + reason))));
     }
 
-    void fail(Reason reason) {
+    public void fail(Reason reason) {
         synchronized (out) {
             out.onError(ErrorStatus.of(ErrorMapper.error(reason, "refused as " + reason)));
         }
     }
 
-    static ByteString token(long revision) {
+    public static ByteString token(long revision) {
         return ByteString.copyFromUtf8("after " + revision);
     }
 
@@ -131,7 +132,7 @@ final class FakeWatch implements StreamObserver<WatchRequest> {
         return List.of(ids).stream().map(FakeWatch::instance).toList();
     }
 
-    static Instance instance(String id) {
+    public static Instance instance(String id) {
         return Instance.newBuilder()
                 .setKey(InstanceKey.newBuilder()
                         .setNamespace("default")

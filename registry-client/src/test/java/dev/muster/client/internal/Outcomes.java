@@ -8,16 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Waits for futures with a time limit. */
-final class Outcomes {
+public final class Outcomes {
     private Outcomes() {}
 
     /** Returns the value of the future. */
-    static <T> T done(CompletableFuture<T> future) {
+    public static <T> T done(CompletableFuture<T> future) {
         return future.orTimeout(FakeNode.TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     }
 
     /** Returns the exception with which the future failed. */
-    static MusterException failure(CompletableFuture<?> future) {
+    public static MusterException failure(CompletableFuture<?> future) {
         try {
             Object value = future.get(FakeNode.TIMEOUT_SECONDS, TimeUnit.SECONDS);
             throw new AssertionError("it did not fail but said " + value);

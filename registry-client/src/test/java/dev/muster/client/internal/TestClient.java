@@ -6,8 +6,12 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.Change;
 import dev.muster.client.ClientOptions;
 import dev.muster.client.InstanceKey;
+import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.WriteResult;
+import dev.muster.client.internal.connection.ChannelFactory;
+import dev.muster.client.internal.loop.ManualEventLoop;
+import dev.muster.client.internal.loop.NettyEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,12 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /** A client of scripted nodes. The test controls its clock, and it connects to the first node first. */
-final class TestClient implements AutoCloseable {
-    static final Duration TTL = Duration.ofSeconds(9);
-    static final Duration TIMEOUT = Duration.ofSeconds(4);
+public final class TestClient implements AutoCloseable {
+    public static final Duration TTL = Duration.ofSeconds(9);
+    public static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     /** The deadlines of unary calls pass in real time. No pause of a busy machine is as long as this timeout. */
-    static final Duration LONG_TIMEOUT = Duration.ofSeconds(20);
+    public static final Duration LONG_TIMEOUT = Duration.ofSeconds(20);
 
     /** The clock runs a little faster than real time, so that answers still arrive before their deadlines. */
     private static final Duration STEP = Duration.ofMillis(25);
@@ -36,17 +40,17 @@ final class TestClient implements AutoCloseable {
     /** Without jitter every pause is zero. */
     private static final RandomGenerator NO_PAUSE = () -> 0;
 
-    final ManualEventLoop loop = new ManualEventLoop();
-    final CallCounter calls = new CallCounter();
-    final GrpcClient client;
+    public final ManualEventLoop loop = new ManualEventLoop();
+    public final CallCounter calls = new CallCounter();
+    public final MusterClient client;
     private final Duration timeout;
 
-    TestClient(FakeNode... nodes) {
+    public TestClient(FakeNode... nodes) {
         this(Optional.empty(), nodes);
     }
 
     /** Creates a client that stores the lists of its views in this folder. */
-    TestClient(Optional<Path> diskCache, FakeNode... nodes) {
+    public TestClient(Optional<Path> diskCache, FakeNode... nodes) {
         this(diskCache, true, TIMEOUT, addresses(nodes));
     }
 
@@ -60,22 +64,22 @@ final class TestClient implements AutoCloseable {
     }
 
     /** Creates a client that uses only these nodes. */
-    static TestClient withoutDiscovery(FakeNode... nodes) {
+    public static TestClient withoutDiscovery(FakeNode... nodes) {
         return withoutDiscovery(TIMEOUT, nodes);
     }
 
     /** Creates a client with this request timeout that uses only these nodes. */
-    static TestClient withoutDiscovery(Duration timeout, FakeNode... nodes) {
+    public static TestClient withoutDiscovery(Duration timeout, FakeNode... nodes) {
         return withoutDiscovery(timeout, addresses(nodes));
     }
 
     /** Creates a client with this request timeout that uses only these endpoints. */
-    static TestClient withoutDiscovery(Duration timeout, List<String> endpoints) {
+    public static TestClient withoutDiscovery(Duration timeout, List<String> endpoints) {
         return new TestClient(Optional.empty(), false, timeout, endpoints);
     }
 
     /** Creates a client with this request timeout. */
-    static TestClient withTimeout(Duration timeout, FakeNode... nodes) {
+    public static TestClient withTimeout(Duration timeout, FakeNode... nodes) {
         return new TestClient(Optional.empty(), true, timeout, addresses(nodes));
     }
 
@@ -89,7 +93,7 @@ final class TestClient implements AutoCloseable {
      *
      * @param hanging the number of calls that the nodes do not answer
      */
-    void advanceAndAwaitAnswers(Duration time, int hanging) {
+    public void advanceAndAwaitAnswers(Duration time, int hanging) {
         loop.advance(time);
         await().pollInterval(POLL).until(() -> calls.unanswered() <= hanging);
         // One task processes an answer, and another one opens the next stream.
@@ -97,25 +101,30 @@ final class TestClient implements AutoCloseable {
         loop.run(() -> {});
     }
 
+    /** Returns the addresses of the nodes that the client may use. */
+    public List<String> nodes() {
+        return ((GrpcClient) client).nodes();
+    }
+
     /** Advances the clock until the client knows exactly these nodes. */
-    void awaitNodes(Collection<String> addresses) {
+    public void awaitNodes(Collection<String> addresses) {
         await().pollInterval(POLL).until(() -> {
             loop.advance(STEP);
-            return Set.copyOf(client.nodes()).equals(Set.copyOf(addresses));
+            return Set.copyOf(nodes()).equals(Set.copyOf(addresses));
         });
     }
 
     /** Submits a write. The id of the instance identifies it. */
-    CompletableFuture<WriteResult> write(String id) {
+    public CompletableFuture<WriteResult> write(String id) {
         return client.writeAsync(Change.deregister(InstanceKey.of("payments", id)));
     }
 
     /** Submits a write and ignores its result. */
-    void startWrite(String id) {
+    public void startWrite(String id) {
         var unused = write(id);
     }
 
-    static ServiceInstance instance(String id) {
+    public static ServiceInstance instance(String id) {
         return ServiceInstance.of("payments", id).endpoint("grpc", "10.0.0.5", 8080);
     }
 

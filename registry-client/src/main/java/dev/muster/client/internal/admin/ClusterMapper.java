@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.admin;
+
+import dev.muster.client.JoinStep;
+import dev.muster.client.Member;
+import dev.muster.client.NodeRole;
+import dev.muster.client.NodeStatus;
+import dev.muster.client.StateHash;
+import dev.muster.client.TakenSnapshot;
+import dev.muster.client.UnreachablePort;
+import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.v1.Role;
+import dev.muster.v1.StateHashResponse;
+import dev.muster.v1.StatusResponse;
+import dev.muster.v1.TakeSnapshotResponse;
+import java.time.Duration;
+import java.util.List;
+
+/** Converts messages about nodes and the cluster to values of the API. Stateless. */
+final class ClusterMapper {
+    private ClusterMapper() {}
+
+    static NodeStatus nodeStatus(StatusResponse status) {
+        return new NodeStatus(
+                MessageMapper.position(status.getHeader()),
+                MessageMapper.age(status.getHeader()),
+                status.getClusterId(),
+                status.getNode(),
+                status.getStorageId(),
+                role(status.getRole()),
+                status.getTerm(),
+                status.getLeader(),
+                status.getLeaderAddress(),
+                status.getReady(),
+                status.getGrey(),
+                Duration.ofMillis(status.getDiskMillis()),
+                status.getAppliedIndex(),
+                status.getCommitIndex(),
+                status.getSnapshotIndex(),
+                status.getServices(),
+                status.getInstances(),
+                status.getLeases(),
+                status.getSessions(),
+                status.getWatches(),
+                status.getHeldLeases(),
+                Duration.ofMillis(status.getUptimeMillis()),
+                status.getVersion(),
+                status.getFeatureLevel(),
+                Math.max(1, status.getSupportedFeatureLevel()),
+                status.getNotReady(),
+                status.getUnreachablePortsList().stream()
+                        .map(port -> new UnreachablePort(port.getNode(), port.getAddress(), port.getRaft()))
+                        .toList(),
+                status.getWarningsList(),
+                members(status.getMembersList()));
+    }
+
+    static JoinStep joinStep(dev.muster.v1.JoinStep step) {
+        return switch (step) {
+            case JOIN_STEP_MEMBER -> JoinStep.MEMBER;
+            case JOIN_STEP_CATCHING_UP -> JoinStep.CATCHING_UP;
+            case JOIN_STEP_AWAITED, JOIN_STEP_UNSPECIFIED, UNRECOGNIZED -> JoinStep.AWAITED;
+        };
+    }
+
+    static List<Member> members(List<dev.muster.v1.Member> members) {
+        return members.stream()
+                .map(member -> new Member(
+                        member.getNode(),
+                        member.getStorageId(),
+                        member.getAddress(),
+                        member.getRaftAddress(),
+                        member.getLeader()))
+                .toList();
+    }
+
+    static StateHash stateHash(StateHashResponse hash) {
+        return new StateHash(hash.getNode(), MessageMapper.position(hash.getHeader()), hash.getHash());
+    }
+
+    static TakenSnapshot takenSnapshot(TakeSnapshotResponse snapshot) {
+        return new TakenSnapshot(
+                MessageMapper.position(snapshot.getHeader()), snapshot.getIndex(), snapshot.getBytes());
+    }
+
+    private static NodeRole role(Role role) {
+        return switch (role) {
+            case ROLE_LEADER -> NodeRole.LEADER;
+            case ROLE_FOLLOWER -> NodeRole.FOLLOWER;
+            case ROLE_CANDIDATE -> NodeRole.CANDIDATE;
+            case ROLE_JOINING -> NodeRole.JOINING;
+            case ROLE_UNSPECIFIED, UNRECOGNIZED -> NodeRole.UNKNOWN;
+        };
+    }
+}

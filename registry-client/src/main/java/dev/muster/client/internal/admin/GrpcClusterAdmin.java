@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.admin;
+
+import dev.muster.client.ClusterAdmin;
+import dev.muster.client.JoinStep;
+import dev.muster.client.Member;
+import dev.muster.client.MusterException;
+import dev.muster.client.NodeAnswer;
+import dev.muster.client.NodeStatus;
+import dev.muster.client.StateHash;
+import dev.muster.client.TakenSnapshot;
+import dev.muster.client.internal.connection.UnaryCalls;
+import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.v1.AddMemberRequest;
+import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.MembersRequest;
+import dev.muster.v1.RaiseFeatureLevelRequest;
+import dev.muster.v1.RemoveMemberRequest;
+import dev.muster.v1.StateHashRequest;
+import dev.muster.v1.StatusRequest;
+import dev.muster.v1.TakeSnapshotRequest;
+import dev.muster.v1.TransferLeadershipRequest;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** Administration of the cluster by unary calls. Thread-safe. */
+public final class GrpcClusterAdmin implements ClusterAdmin {
+    private final UnaryCalls calls;
+    private final BlockingCalls blocking;
+    private final List<String> endpoints;
+
+    public GrpcClusterAdmin(UnaryCalls calls, BlockingCalls blocking, List<String> endpoints) {
+        this.calls = calls;
+        this.blocking = blocking;
+        this.endpoints = endpoints;
+    }
+
+    @Override
+    public List<NodeAnswer<NodeStatus>> status() {
+        return status(endpoints);
+    }
+
+    @Override
+    public List<NodeAnswer<NodeStatus>> status(List<String> addresses) {
+        return askAll(Objects.requireNonNull(addresses, "endpoints"), this::statusOf);
+    }
+
+    @Override
+    public NodeStatus status(String endpoint) {
+        return blocking.awaitRead(statusOf(endpoint));
+    }
+
+    @Override
+    public List<Member> members() {
+        return ClusterMapper.members(
+                blocking.awaitRead(calls.read(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance()))
+                        .getMembersList());
+    }
+
+    @Override
+    public JoinStep addMember(String node) {
+        return admit(node, "");
+    }
+
+    @Override
+    public JoinStep replaceMember(String replaced, String node) {
+        return admit(node, Objects.requireNonNull(replaced, "replaced"));
+    }
+
+    private JoinStep admit(String node, String replaced) {
+        AddMemberRequest request = AddMemberRequest.newBuilder()
+                .setNode(Objects.requireNonNull(node, "node"))
+                .setReplaces(replaced)
+                .build();
+        return ClusterMapper.joinStep(blocking.await(calls.write(ClusterGrpc.getAddMemberMethod(), request))
+                .getStep());
+    }
+
+    @Override
+    public void removeMember(String node) {
+        RemoveMemberRequest request = RemoveMemberRequest.newBuilder()
+                .setNode(Objects.requireNonNull(node, "node"))
+                .build();
+        blocking.await(calls.write(ClusterGrpc.getRemoveMemberMethod(), request));
+    }
+
+    @Override
+    public String transferLeadership(String node) {
+        Objects.requireNonNull(node, "node");
+        TransferLeadershipRequest request =
+                TransferLeadershipRequest.newBuilder().setNode(node).build();
+        return blocking.await(calls.write(ClusterGrpc.getTransferLeadershipMethod(), request))
+                .getLeader();
+    }
+
+    @Override
+    public int finishUpgrade() {
+        return blocking.await(calls.write(
+                        ClusterGrpc.getRaiseFeatureLevelMethod(), RaiseFeatureLevelRequest.getDefaultInstance()))
+                .getLevel();
+    }
+
+    @Override
+    public TakenSnapshot takeSnapshot(String endpoint) {
+        Objects.requireNonNull(endpoint, "endpoint");
+        return ClusterMapper.takenSnapshot(blocking.await(calls.writeNode(
+                endpoint, ClusterGrpc.getTakeSnapshotMethod(), TakeSnapshotRequest.getDefaultInstance())));
+    }
+
+    @Override
+    public List<NodeAnswer<StateHash>> stateHashes() {
+        return askAll(endpoints, this::hashOf);
+    }
+
+    @Override
+    public StateHash stateHash(String endpoint) {
+        return blocking.awaitRead(hashOf(endpoint));
+    }
+
+    private CompletableFuture<NodeStatus> statusOf(String endpoint) {
+        Objects.requireNonNull(endpoint, "endpoint");
+        return calls.readNode(endpoint, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+                .thenApply(ClusterMapper::nodeStatus);
+    }
+
+    private CompletableFuture<StateHash> hashOf(String endpoint) {
+        Objects.requireNonNull(endpoint, "endpoint");
+        return calls.readNode(endpoint, ClusterGrpc.getStateHashMethod(), StateHashRequest.getDefaultInstance())
+                .thenApply(ClusterMapper::stateHash);
+    }
+
+    /** Calls all nodes in parallel, then waits for each answer. */
+    private <T> List<NodeAnswer<T>> askAll(List<String> addresses, Function<String, CompletableFuture<T>> ask) {
+        List<CompletableFuture<T>> answers = addresses.stream().map(ask).toList();
+        return IntStream.range(0, addresses.size())
+                .mapToObj(i -> answer(addresses.get(i), answers.get(i)))
+                .toList();
+    }
+
+    private <T> NodeAnswer<T> answer(String endpoint, CompletableFuture<T> future) {
+        try {
+            return NodeAnswer.of(endpoint, blocking.awaitRead(future));
+        } catch (MusterException e) {
+            return NodeAnswer.failed(endpoint, e);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.address.HostResolver;
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Creates the gRPC channels of a client. They use the given event loop group. They send no keep-alive
+ * pings, because the streams of a client detect a silent node themselves. Thread-safe.
+ */
+public final class ChannelFactory {
+    /** The list of a large service arrives in one message. */
+    private static final int MAX_MESSAGE_BYTES = 64 << 20;
+
+    /**
+     * After this time gRPC tries the next address of the host. A machine that is down does not reject connections, it
+     * just drops the packets.
+     */
+    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+
+    private ChannelFactory() {}
+
+    /**
+     * Creates a channel to {@code host:port}. It connects on first use. If the host has several addresses,
+     * {@code addressOffset} selects the first to try. Without {@code tls} the channel uses plaintext.
+     */
+    public static ManagedChannel connect(
+            String address,
+            int addressOffset,
+            Optional<SslContext> tls,
+            EventLoopGroup group,
+            List<ClientInterceptor> interceptors) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(HostResolver.target(address, addressOffset));
+        return tls.map(builder::sslContext)
+                .orElseGet(builder::usePlaintext)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .eventLoopGroup(group)
+                .channelType(NioSocketChannel.class)
+                .directExecutor()
+                .intercept(interceptors)
+                .disableServiceConfigLookUp()
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                .build();
+    }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows whether the streams of a client reach the registry. Logs the loss of the connection once, with its reason, and
+ * once that it is back. A stream that continues at another node within {@link #TOLERANCE} is no loss. Confined to the
+ * event loop, except for {@link #problem}.
+ */
+public final class ConnectionMonitor {
+    public static final Duration TOLERANCE = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionMonitor.class);
+
+    /** The streams of a client that can fail independently of each other. */
+    public enum Stream {
+        SESSION,
+        VIEWS
+    }
+
+    private final EventLoop loop;
+    /** The last failure of each stream that does not work. */
+    private final Map<Stream, Failure> failures = new LinkedHashMap<>();
+
+    private EventLoop.@Nullable Timer reportTimer;
+    private long lostNanos;
+    private volatile @Nullable Failure reported;
+
+    private record Failure(MusterException exception, boolean refused) {}
+
+    public ConnectionMonitor(EventLoop loop) {
+        this.loop = loop;
+    }
+
+    /** Returns why the client does not reach the registry; empty while it does. Thread-safe. */
+    public Optional<MusterException> problem() {
+        return Optional.ofNullable(reported).map(Failure::exception);
+    }
+
+    /** Records that a stream ended, or could not be opened. */
+    public void failed(Stream stream, String address, CallFailure failure) {
+        if (failures.isEmpty()) {
+            lostNanos = loop.nanoTime();
+        }
+        failures.put(stream, new Failure(failure.exception(address), failure.isRefusal()));
+        Failure known = reported;
+        if (known != null) {
+            // The nodes are back, but the token has expired meanwhile.
+            if (failure.isRefusal() && !known.refused()) {
+                report();
+            }
+        } else if (reportTimer == null) {
+            reportTimer = loop.schedule(TOLERANCE, this::report);
+        }
+    }
+
+    /** Records that a node accepted the stream. */
+    public void works(Stream stream, String address) {
+        if (remove(stream)) {
+            LOG.info(
+                    "the registry is reachable again at {}, after {} s",
+                    address,
+                    Duration.ofNanos(loop.nanoTime() - lostNanos).toSeconds());
+        }
+    }
+
+    /** Records that the stream is not needed any more. */
+    public void closed(Stream stream) {
+        remove(stream);
+    }
+
+    /** Returns whether this ended a loss that the log contains. */
+    private boolean remove(Stream stream) {
+        if (failures.remove(stream) == null) {
+            return false;
+        }
+        if (!failures.isEmpty()) {
+            if (reported != null) {
+                reported = mostImportant();
+            }
+            return false;
+        }
+        if (reportTimer != null) {
+            reportTimer.cancel();
+            reportTimer = null;
+        }
+        boolean wasReported = reported != null;
+        reported = null;
+        return wasReported;
+    }
+
+    private void report() {
+        reportTimer = null;
+        if (failures.isEmpty()) {
+            // The timer had fired when it was cancelled.
+            return;
+        }
+        Failure failure = mostImportant();
+        reported = failure;
+        LOG.warn(
+                "{}, and the client keeps trying: {}",
+                failure.refused() ? "the registry refuses this client" : "the registry is not reachable",
+                failure.exception().detail());
+    }
+
+    /** Returns a refusal if there is one, because it does not end by itself. */
+    private Failure mostImportant() {
+        return failures.values().stream()
+                .filter(Failure::refused)
+                .findFirst()
+                .orElseGet(() -> failures.values().iterator().next());
+    }
+}

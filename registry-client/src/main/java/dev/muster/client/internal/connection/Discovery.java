@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.Member;
+import dev.muster.v1.MembersRequest;
+import dev.muster.v1.StatusRequest;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Learns the members of the cluster, so that the client continues when its configured nodes are gone.
+ *
+ * <p>The client uses a member only after it has answered at its advertised address with the storage id that the cluster
+ * reports for it. Behind NAT or port forwarding that address may be unreachable, or belong to a node of another
+ * cluster. No call waits for discovery. Confined to the event loop.
+ */
+public final class Discovery {
+    /**
+     * The pause between the first connection, or the failure of a node, and the next request for members. A random
+     * delay of up to the same length is added.
+     */
+    static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
+    /**
+     * The pause between requests while nothing fails, plus a random delay of up to the same length. All nodes may be
+     * replaced one after the other, and the client must learn of a new one before the last old one is gone.
+     */
+    static final Duration MAX_INTERVAL = Duration.ofSeconds(10);
+
+    /** Far above the size of any real cluster. */
+    private static final int MAX_MEMBERS = 32;
+
+    private final EventLoop loop;
+    private final NodePool nodePool;
+    private final UnaryCalls calls;
+    private final RandomGenerator random;
+    private final Consumer<String> onLeaderReachable;
+
+    /** The members in the latest answer. */
+    private List<Member> members = List.of();
+
+    /** Addresses with a check in progress. A silent one is not checked again in the meantime. */
+    private final Set<String> pendingChecks = new HashSet<>();
+
+    private Duration interval = MAX_INTERVAL;
+    private boolean requestPending;
+    private EventLoop.@Nullable Timer timer;
+    private boolean closed;
+
+    /** {@code onLeaderReachable} receives the address of the reported leader when it answers for the first time. */
+    public Discovery(
+            EventLoop loop,
+            NodePool nodePool,
+            UnaryCalls calls,
+            RandomGenerator random,
+            Consumer<String> onLeaderReachable) {
+        this.loop = loop;
+        this.nodePool = nodePool;
+        this.calls = calls;
+        this.random = random;
+        this.onLeaderReachable = onLeaderReachable;
+    }
+
+    /**
+     * Requests the members soon, because the known nodes may not be enough. Later requests follow at increasing
+     * intervals.
+     */
+    public void refreshSoon() {
+        if (interval.compareTo(MIN_INTERVAL) > 0) {
+            interval = MIN_INTERVAL;
+            schedule();
+        }
+    }
+
+    /** Stops all requests. */
+    public void close() {
+        closed = true;
+        cancel();
+    }
+
+    private void schedule() {
+        cancel();
+        if (!closed && !requestPending) {
+            timer = loop.schedule(interval.plusNanos(random.nextLong(interval.toNanos())), this::requestMembers);
+        }
+    }
+
+    private void cancel() {
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+
+    private void requestMembers() {
+        Duration twice = interval.multipliedBy(2);
+        Duration next = twice.compareTo(MAX_INTERVAL) < 0 ? twice : MAX_INTERVAL;
+        interval = next;
+        requestPending = true;
+        Futures.whenDone(
+                calls.readNode(
+                        nodePool.connectedAddress(),
+                        ClusterGrpc.getMembersMethod(),
+                        MembersRequest.getDefaultInstance()),
+                (answer, failure) -> loop.execute(() -> {
+                    requestPending = false;
+                    if (answer == null) {
+                        // Only failures of other calls are a reason to shorten the interval.
+                        interval = next;
+                    } else if (answer.getMembersCount() > 0) {
+                        updateMembers(answer.getMembersList());
+                    }
+                    // Also without an answer: after an outage, the only reachable nodes may be members that had failed
+                    // in between.
+                    members.forEach(this::checkMember);
+                    schedule();
+                }));
+    }
+
+    private void updateMembers(List<Member> answer) {
+        members = answer.stream().limit(MAX_MEMBERS).toList();
+        nodePool.retain(members.stream().map(Member::getAddress).toList());
+    }
+
+    /** Adds the member to the node pool if it answers at its address with the expected storage id. */
+    private void checkMember(Member member) {
+        String address = member.getAddress();
+        if (nodePool.addresses().contains(address) || !pendingChecks.add(address)) {
+            return;
+        }
+        Futures.whenDone(
+                calls.readNode(address, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
+                (status, failure) -> loop.execute(() -> {
+                    pendingChecks.remove(address);
+                    // The member needs no open connection until the client selects it.
+                    nodePool.closeChannel(address);
+                    if (status != null && status.getStorageId().equals(member.getStorageId())) {
+                        nodePool.add(address);
+                        if (nodePool.reportedLeader().equals(address)) {
+                            onLeaderReachable.accept(address);
+                        }
+                    }
+                }));
+    }
+}

@@ -1,0 +1,298 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.address.HostResolver;
+import dev.muster.client.MusterException;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The nodes that a client knows, with at most one usable channel to each.
+ *
+ * <p>It selects the node for a session: the leader if one was reported, otherwise one candidate after the other. It
+ * also selects the node for reads and views: any one, for as long as it works.
+ *
+ * <p>The pool replaces the channel of a node that failed, because gRPC delays calls on a failed channel by its own,
+ * longer backoff. For some time it also skips a node that could not be reached, if there are others: such a node may
+ * accept a connection but not answer.
+ *
+ * <p>The configured endpoints always belong to the pool. {@link Discovery} adds other members, which are removed when
+ * they fail. A client therefore never depends only on addresses that worked once. Confined to the event loop.
+ */
+public final class NodePool {
+    /** How long a node that could not be reached is skipped, even if another node reports it as the leader. */
+    static final Duration AVOID_TIME = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodePool.class);
+
+    private final List<String> endpoints;
+    private final Function<String, ManagedChannel> channelFactory;
+    private final EventLoop loop;
+    private final RandomGenerator random;
+    private final Runnable refreshMembers;
+    private final Map<String, OpenChannel> openChannels = new HashMap<>();
+    private final List<ManagedChannel> closingChannels = new ArrayList<>();
+    private final Map<String, Long> avoidedUntil = new HashMap<>();
+    /** Replaced as a whole, so that any thread can read it. */
+    private volatile List<String> addresses;
+
+    /** The node for sessions while no usable leader is known. */
+    private String leaderCandidate;
+    /** The node for reads and views. */
+    private String readNode;
+    /** The reported leader if this client can use it; otherwise empty. */
+    private String leader = "";
+
+    private String reportedLeader = "";
+
+    private boolean started;
+    private boolean closed;
+
+    /** A channel to a node, and when it was opened or last delivered an answer. */
+    private static final class OpenChannel {
+        private final ManagedChannel channel;
+        private long aliveNanos;
+
+        OpenChannel(ManagedChannel channel, long now) {
+            this.channel = channel;
+            this.aliveNanos = now;
+        }
+    }
+
+    /** {@code refreshMembers} is called when the known nodes may not be enough. */
+    public NodePool(
+            List<String> endpoints,
+            Function<String, ManagedChannel> channelFactory,
+            EventLoop loop,
+            RandomGenerator random,
+            Runnable refreshMembers) {
+        this.endpoints = endpoints.stream().distinct().toList();
+        this.channelFactory = channelFactory;
+        this.loop = loop;
+        this.random = random;
+        this.refreshMembers = refreshMembers;
+        this.addresses = this.endpoints;
+        this.leaderCandidate = endpoints.get(random.nextInt(endpoints.size()));
+        this.readNode = endpoints.get(random.nextInt(endpoints.size()));
+    }
+
+    /**
+     * Returns the configured endpoints in their order, followed by other members that answer this client. Thread-safe.
+     */
+    public List<String> addresses() {
+        return addresses;
+    }
+
+    /** Returns the node to which a session should connect now. */
+    public String leaderAddress() {
+        return leader.isEmpty() ? leaderCandidate : leader;
+    }
+
+    /** Returns the node to which a read or a view should connect now. */
+    public String readAddress() {
+        return readNode;
+    }
+
+    /** Returns a node that is already connected, if there is any. */
+    String connectedAddress() {
+        return openChannels.containsKey(leaderAddress()) ? leaderAddress() : readAddress();
+    }
+
+    /**
+     * Returns the channel to a node and creates it if necessary.
+     *
+     * @throws IllegalArgumentException if the address is not {@code host:port}
+     * @throws MusterException if the client is closed
+     */
+    public Channel channel(String address) {
+        if (closed) {
+            throw ErrorMapper.clientClosed();
+        }
+        if (!started) {
+            started = true;
+            refreshMembers.run();
+        }
+        return openChannels.computeIfAbsent(address, to -> new OpenChannel(channelFactory.apply(to), loop.nanoTime()))
+                .channel;
+    }
+
+    /** Records that the node has answered a call on its current channel. */
+    void answered(String address) {
+        OpenChannel open = openChannels.get(address);
+        if (open != null) {
+            open.aliveNanos = loop.nanoTime();
+        }
+    }
+
+    /**
+     * Records which node leads according to another node; empty if that node does not know. An address that has not
+     * answered this client is not used: it may be unreachable from here, and any node forwards a session to the leader.
+     */
+    public void leaderReported(String address) {
+        reportedLeader = address;
+        String usable = isUsable(address) ? address : "";
+        if (!leader.equals(usable)) {
+            String previous = leader;
+            leader = usable;
+            if (!endpoints.contains(previous)) {
+                closeChannel(previous);
+            }
+        }
+        if (!addresses.contains(address) && !address.isEmpty()) {
+            refreshMembers.run();
+        }
+    }
+
+    /** Returns the last reported leader, whether or not this client can reach it; empty if unknown. */
+    public String reportedLeader() {
+        return reportedLeader;
+    }
+
+    /** Returns whether the node has answered this client, and is not being skipped. */
+    public boolean isUsable(String address) {
+        return addresses.contains(address) && !isAvoided(address);
+    }
+
+    /** Selects this node for sessions while no usable leader is known. */
+    public void preferForSessions(String address) {
+        if (addresses.contains(address)) {
+            leaderCandidate = address;
+        }
+    }
+
+    /** Adds a member that has answered at this address. */
+    void add(String address) {
+        avoidedUntil.remove(address);
+        if (!addresses.contains(address)) {
+            List<String> more = new ArrayList<>(addresses);
+            // Random order, so that the clients of a failed node do not all move to the same one.
+            more.add(endpoints.size() + random.nextInt(more.size() - endpoints.size() + 1), address);
+            addresses = List.copyOf(more);
+        }
+    }
+
+    /** Removes all nodes except these members and the configured endpoints. */
+    void retain(Collection<String> members) {
+        addresses.stream().filter(address -> !members.contains(address)).forEach(this::remove);
+    }
+
+    /** Records that the connection to a node failed, and selects another one. */
+    public void connectionFailed(String address, CallFailure failure) {
+        avoid(address);
+        if (!failure.delivered() || !isAlive(address)) {
+            closeChannel(address);
+        }
+        if (addresses.contains(address)) {
+            LOG.debug("no connection to node {}", failure.describe(address));
+            if (endpoints.contains(address)) {
+                requestRefused(address);
+            } else {
+                remove(address);
+            }
+            refreshMembers.run();
+        }
+    }
+
+    /**
+     * Returns whether the connection to the node exists, or is being established, and was new or delivered an answer a
+     * short time ago. The node is then busy. If each call that takes too long began another connection, their TLS
+     * handshakes would keep the node busy.
+     */
+    private boolean isAlive(String address) {
+        OpenChannel open = openChannels.get(address);
+        return open != null
+                && loop.nanoTime() - open.aliveNanos < AVOID_TIME.toNanos()
+                && switch (open.channel.getState(false)) {
+                    case CONNECTING, READY -> true;
+                    case IDLE, TRANSIENT_FAILURE, SHUTDOWN -> false;
+                };
+    }
+
+    /** Records that a node answered but could not process a request, and selects another one. */
+    public void requestRefused(String address) {
+        String next = nextAfter(address);
+        if (leader.equals(address)) {
+            leader = "";
+        }
+        if (leaderCandidate.equals(address)) {
+            leaderCandidate = next;
+        }
+        if (readNode.equals(address)) {
+            readNode = next;
+        }
+        if (next.equals(address) && HostResolver.isName(address)) {
+            // The next connection may reach another node with the same host name.
+            closeChannel(address);
+        }
+    }
+
+    /** Returns the next node that is not being skipped, or simply the next one if all are. */
+    private String nextAfter(String address) {
+        List<String> all = addresses;
+        int turn = all.indexOf(address);
+        return IntStream.rangeClosed(1, all.size())
+                .mapToObj(step -> all.get((turn + step) % all.size()))
+                .filter(next -> !isAvoided(next))
+                .findFirst()
+                .orElse(all.get((turn + 1) % all.size()));
+    }
+
+    private void remove(String address) {
+        if (!endpoints.contains(address)) {
+            // No selection may still refer to the removed node.
+            avoid(address);
+            requestRefused(address);
+            addresses = addresses.stream().filter(node -> !node.equals(address)).toList();
+            closeChannel(address);
+        }
+    }
+
+    private void avoid(String address) {
+        avoidedUntil.put(address, loop.nanoTime() + AVOID_TIME.toNanos());
+    }
+
+    private boolean isAvoided(String address) {
+        long now = loop.nanoTime();
+        avoidedUntil.values().removeIf(until -> until - now <= 0);
+        return avoidedUntil.containsKey(address);
+    }
+
+    /** Closes all channels immediately. */
+    public void close() {
+        closed = true;
+        openChannels.values().forEach(open -> closingChannels.add(open.channel));
+        openChannels.clear();
+        closingChannels.forEach(ManagedChannel::shutdownNow);
+    }
+
+    /** Returns whether all closed channels have terminated. */
+    public boolean isTerminated() {
+        return closingChannels.stream().allMatch(ManagedChannel::isTerminated);
+    }
+
+    /**
+     * Makes the next call to this node use a new channel. Streams on the old channel continue; each of them detects by
+     * itself when the node is dead.
+     */
+    void closeChannel(String address) {
+        OpenChannel open = openChannels.remove(address);
+        closingChannels.removeIf(ManagedChannel::isTerminated);
+        if (open != null) {
+            closingChannels.add(open.channel.shutdown());
+        }
+    }
+}

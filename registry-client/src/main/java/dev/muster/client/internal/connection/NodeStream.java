@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.v1.Reason;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gRPC stream to one node. Calls its owner on the event loop: for each frame in order, and once when the node or the connection
+ * ends the stream or the node is silent. After that, and after {@link #cancel}, it does not call the owner. Each frame after the
+ * first one has to be requested. Confined to the event loop.
+ *
+ * @param <Q> the type of the frames to the node
+ * @param <R> the type of the frames from the node
+ */
+public final class NodeStream<Q, R> {
+    private final EventLoop loop;
+    private final String address;
+    private final BiConsumer<NodeStream<Q, R>, R> onFrame;
+    private final BiConsumer<NodeStream<Q, R>, CallFailure> onEnd;
+    private Runnable onWritable = () -> {};
+    private @Nullable ClientCallStreamObserver<Q> call;
+    private EventLoop.@Nullable Timer silenceTimer;
+    private boolean ended;
+
+    public NodeStream(
+            EventLoop loop,
+            String address,
+            BiConsumer<NodeStream<Q, R>, R> onFrame,
+            BiConsumer<NodeStream<Q, R>, CallFailure> onEnd) {
+        this.loop = loop;
+        this.address = address;
+        this.onFrame = onFrame;
+        this.onEnd = onEnd;
+    }
+
+    /** Also calls the owner when {@link #isReady} becomes true. Must be set before {@link #open}. */
+    public void onWritable(Runnable action) {
+        onWritable = action;
+    }
+
+    public String address() {
+        return address;
+    }
+
+    /** Starts the call. {@code start} passes the observer to a stub. */
+    public void open(Consumer<ClientResponseObserver<Q, R>> start) {
+        start.accept(new Observer());
+    }
+
+    public boolean isOpen() {
+        return !ended;
+    }
+
+    /** Returns whether the stream can take a frame without buffering it. */
+    public boolean isReady() {
+        return call != null && !ended && call.isReady();
+    }
+
+    public void send(Q frame) {
+        if (call != null && !ended) {
+            call.onNext(frame);
+        }
+    }
+
+    /** Accepts the next frame. */
+    public void requestNext() {
+        if (call != null && !ended) {
+            call.request(1);
+        }
+    }
+
+    /** Ends the stream as failed unless a frame arrives in time. Replaces an earlier limit. */
+    public void expectFrameWithin(Duration time) {
+        cancelSilenceTimer();
+        if (!ended) {
+            silenceTimer = loop.schedule(
+                    time,
+                    () -> fail(new CallFailure(
+                            ErrorMapper.error(
+                                    Reason.REASON_UNAVAILABLE,
+                                    "nothing from " + address + " for " + time.toMillis() + " ms"),
+                            false,
+                            true)));
+        }
+    }
+
+    /** Ends the stream normally. */
+    public void complete() {
+        if (markEnded() && call != null) {
+            call.onCompleted();
+        }
+    }
+
+    /** Aborts the stream. */
+    public void cancel() {
+        if (markEnded() && call != null) {
+            call.cancel("the client uses another stream, or is closed", null);
+        }
+    }
+
+    /** Aborts the stream and tells the owner why. */
+    public void fail(CallFailure failure) {
+        if (!ended) {
+            cancel();
+            onEnd.accept(this, failure);
+        }
+    }
+
+    private boolean markEnded() {
+        boolean wasOpen = !ended;
+        ended = true;
+        cancelSilenceTimer();
+        return wasOpen;
+    }
+
+    private void cancelSilenceTimer() {
+        if (silenceTimer != null) {
+            silenceTimer.cancel();
+            silenceTimer = null;
+        }
+    }
+
+    /** Receives calls on gRPC's thread and passes them to the event loop. */
+    private final class Observer implements ClientResponseObserver<Q, R> {
+        @Override
+        public void beforeStart(ClientCallStreamObserver<Q> started) {
+            call = started;
+            started.disableAutoRequestWithInitial(1);
+            started.setOnReadyHandler(() -> loop.execute(() -> {
+                if (!ended) {
+                    onWritable.run();
+                }
+            }));
+        }
+
+        @Override
+        public void onNext(R frame) {
+            loop.execute(() -> {
+                if (!ended) {
+                    cancelSilenceTimer();
+                    onFrame.accept(NodeStream.this, frame);
+                }
+            });
+        }
+
+        @Override
+        public void onError(Throwable thrown) {
+            loop.execute(() -> fail(ErrorMapper.callFailure(thrown)));
+        }
+
+        @Override
+        public void onCompleted() {
+            loop.execute(() -> fail(new CallFailure(
+                    ErrorMapper.error(Reason.REASON_UNAVAILABLE, address + " ended the stream"), true, true)));
+        }
+    }
+}

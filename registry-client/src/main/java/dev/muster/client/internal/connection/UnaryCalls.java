@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.internal.loop.Backoff;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.v1.Reason;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Unary calls: reads, administration, and writes outside the session.
+ *
+ * <p>A read is tried at one node after the other until the request timeout. Any other call is repeated only if the
+ * previous attempt was certainly not executed. Thread-safe.
+ */
+public final class UnaryCalls {
+    /**
+     * The minimum time for one attempt. Each attempt of a read gets only a share of the request timeout, so that a
+     * hanging node leaves time for the others.
+     */
+    private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(100);
+
+    private final EventLoop loop;
+    private final NodePool nodePool;
+    private final Duration timeout;
+    private final RandomGenerator random;
+
+    /** This field and the one below are confined to the event loop. */
+    private final Set<Call<?, ?>> activeCalls = new LinkedHashSet<>();
+
+    private boolean closed;
+
+    public UnaryCalls(EventLoop loop, NodePool nodePool, Duration timeout, RandomGenerator random) {
+        this.loop = loop;
+        this.nodePool = nodePool;
+        this.timeout = timeout;
+        this.random = random;
+    }
+
+    /** Reads from any node, and from the others if that one cannot answer. */
+    public <Q, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request) {
+        return read(method, request, loop.nanoTime() + timeout.toNanos());
+    }
+
+    /** Like {@link #read(MethodDescriptor, Object)}, with a deadline of the loop's clock. */
+    public <Q, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request, long deadlineNanos) {
+        return start(new Call<>(method, request, true, null, deadlineNanos));
+    }
+
+    /** Returns how long a read waits for one node before it tries the next. */
+    public Duration attemptTimeout() {
+        Duration share = timeout.dividedBy(nodePool.addresses().size() + 1L);
+        return share.compareTo(MIN_ATTEMPT_TIMEOUT) < 0 ? MIN_ATTEMPT_TIMEOUT : share;
+    }
+
+    /** Writes to any node, and to another one only if the first has certainly not executed the request. */
+    public <Q, R> CompletableFuture<R> write(MethodDescriptor<Q, R> method, Q request) {
+        return start(new Call<>(method, request, false, null, loop.nanoTime() + timeout.toNanos()));
+    }
+
+    /** Reads from the node at this address, with one attempt. */
+    public <Q, R> CompletableFuture<R> readNode(String address, MethodDescriptor<Q, R> method, Q request) {
+        return start(new Call<>(method, request, true, address, loop.nanoTime() + timeout.toNanos()));
+    }
+
+    /** Writes to the node at this address, with one attempt. */
+    public <Q, R> CompletableFuture<R> writeNode(String address, MethodDescriptor<Q, R> method, Q request) {
+        return start(new Call<>(method, request, false, address, loop.nanoTime() + timeout.toNanos()));
+    }
+
+    /** Makes the next call use another node, because the last answer came from another cluster. Called on the event loop. */
+    public void changeNode() {
+        nodePool.requestRefused(nodePool.readAddress());
+    }
+
+    /** Fails all unanswered calls. Called on the event loop. */
+    public void close() {
+        closed = true;
+        List.copyOf(activeCalls).forEach(Call::cancel);
+    }
+
+    private <Q, R> CompletableFuture<R> start(Call<Q, R> call) {
+        loop.execute(call::run);
+        return call.answer;
+    }
+
+    /** One call with its attempts. Confined to the event loop. */
+    private final class Call<Q, R> {
+        private final MethodDescriptor<Q, R> method;
+        private final Q request;
+        private final boolean read;
+        private final @Nullable String fixedAddress;
+        private final CompletableFuture<R> answer = new CompletableFuture<>();
+        private final long deadline;
+        private final Backoff backoff =
+                new Backoff(random, () -> nodePool.addresses().size());
+        private int tooOldAnswers;
+        /** The node of the current attempt. The next one begins after the end of this one. */
+        private String address = "";
+
+        Call(MethodDescriptor<Q, R> method, Q request, boolean read, @Nullable String fixedAddress, long deadline) {
+            this.method = method;
+            this.request = request;
+            this.read = read;
+            this.fixedAddress = fixedAddress;
+            this.deadline = deadline;
+        }
+
+        void run() {
+            if (closed) {
+                answer.completeExceptionally(ErrorMapper.clientClosed());
+                return;
+            }
+            activeCalls.add(this);
+            Futures.whenDone(
+                    answer,
+                    (value, failure) -> loop.execute(() -> {
+                        activeCalls.remove(this);
+                        if (value != null) {
+                            nodePool.answered(address);
+                        }
+                    }));
+            attempt();
+        }
+
+        void cancel() {
+            fail(read ? Fate.NOT_APPLIED : Fate.UNKNOWN, "the client was closed before the registry answered");
+        }
+
+        private void fail(Fate fate, String message) {
+            answer.completeExceptionally(new MusterException(
+                    fate == Fate.UNKNOWN ? MusterException.Reason.UNKNOWN_OUTCOME : MusterException.Reason.UNAVAILABLE,
+                    fate,
+                    message));
+        }
+
+        private void attempt() {
+            if (answer.isDone()) {
+                return;
+            }
+            address = fixedAddress == null ? nodePool.readAddress() : fixedAddress;
+            CallOptions options =
+                    CallOptions.DEFAULT.withDeadlineAfter(remainingTime().toNanos(), TimeUnit.NANOSECONDS);
+            try {
+                ClientCalls.asyncUnaryCall(
+                        nodePool.channel(address).newCall(method, options), request, new ResponseObserver());
+            } catch (IllegalArgumentException e) {
+                answer.completeExceptionally(new MusterException(
+                        MusterException.Reason.INVALID,
+                        Fate.NOT_APPLIED,
+                        "address: " + address + " (expected: host:port)",
+                        0,
+                        e));
+            } catch (RuntimeException | LinkageError e) {
+                answer.completeExceptionally(new MusterException(
+                        MusterException.Reason.INTERNAL,
+                        Fate.UNKNOWN,
+                        "the call to " + address + " failed: " + e,
+                        0,
+                        e));
+            }
+        }
+
+        private Duration remainingTime() {
+            Duration remaining = Duration.ofNanos(Math.max(1, deadline - loop.nanoTime()));
+            return read && fixedAddress == null && attemptTimeout().compareTo(remaining) < 0
+                    ? attemptTimeout()
+                    : remaining;
+        }
+
+        private void attemptFailed(CallFailure failure) {
+            if (failure.answered()) {
+                nodePool.answered(address);
+                if (isNodeSpecific(failure)) {
+                    nodePool.requestRefused(address);
+                }
+            } else {
+                nodePool.connectionFailed(address, failure);
+            }
+            Duration pause = pause(failure);
+            boolean retry = fixedAddress == null && isRetryable(failure);
+            // A write that runs into its deadline has an unknown outcome, while the fate is certain now.
+            Duration needed = read ? pause : pause.plus(MIN_ATTEMPT_TIMEOUT);
+            if (retry && deadline - loop.nanoTime() > needed.toNanos()) {
+                loop.schedule(pause, this::attempt);
+            } else {
+                fail(failure);
+            }
+        }
+
+        private Duration pause(CallFailure failure) {
+            Duration pause = backoff.next();
+            Duration requested = Duration.ofMillis(failure.error().getRetryAfterMillis());
+            return requested.compareTo(pause) > 0 ? requested : pause;
+        }
+
+        private boolean isRetryable(CallFailure failure) {
+            if (failure.error().getRetryAfterMillis() > 0) {
+                return true;
+            }
+            Reason reason = failure.error().getReason();
+            if (!failure.answered()) {
+                return reason == Reason.REASON_UNAVAILABLE && (read || !failure.delivered());
+            }
+            if (reason == Reason.REASON_TOO_OLD) {
+                return read && ++tooOldAnswers < nodePool.addresses().size();
+            }
+            return read ? ErrorMapper.isRetryableRead(reason) : ErrorMapper.isTransient(reason);
+        }
+
+        private boolean isNodeSpecific(CallFailure failure) {
+            return ErrorMapper.isTransient(failure.error().getReason())
+                    || failure.error().getReason() == Reason.REASON_TOO_OLD;
+        }
+
+        private void fail(CallFailure failure) {
+            Fate fate = read ? Fate.NOT_APPLIED : failure.writeFate();
+            MusterException exception = ErrorMapper.exception(failure.error(), fate);
+            answer.completeExceptionally(
+                    failure.answered()
+                            ? exception
+                            : new MusterException(
+                                    fate == Fate.UNKNOWN ? MusterException.Reason.UNKNOWN_OUTCOME : exception.reason(),
+                                    fate,
+                                    failure.describe(address)));
+        }
+
+        /** Runs on gRPC's thread. */
+        private final class ResponseObserver implements StreamObserver<R> {
+            @Override
+            public void onNext(R response) {
+                answer.complete(response);
+            }
+
+            @Override
+            public void onError(Throwable thrown) {
+                loop.execute(() -> attemptFailed(ErrorMapper.callFailure(thrown)));
+            }
+
+            @Override
+            public void onCompleted() {}
+        }
+    }
+}

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.event;
+
+import com.google.protobuf.ByteString;
+import dev.muster.client.EventStream;
+import dev.muster.client.RegistryEvent;
+import dev.muster.client.internal.connection.NodePool;
+import dev.muster.client.internal.connection.NodeStream;
+import dev.muster.client.internal.loop.Backoff;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.v1.Event;
+import dev.muster.v1.EventsGrpc;
+import dev.muster.v1.Reason;
+import dev.muster.v1.TailEventsRequest;
+import dev.muster.v1.TailEventsResponse;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A subscription to the event log, read from any one node.
+ *
+ * <p>If the node fails or sends nothing for too long, the feed continues at the next node. Each frame contains a resume
+ * token for the events after it, so no event is missed or delivered twice. The feed requests the next frame only after
+ * the listener has processed the previous one; further events wait in the registry. Public methods are thread-safe, the
+ * rest is confined to the event loop.
+ */
+final class EventFeed implements EventStream {
+    /** Three frames are missing. The stream is then considered dead, even if its connection is still open. */
+    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(9);
+
+    private static final Logger LOG = LoggerFactory.getLogger(EventFeed.class);
+
+    private final TailEventsRequest request;
+    private final Consumer<RegistryEvent> listener;
+    private final EventLoop loop;
+    private final NodePool nodePool;
+    private final Executor callbacks;
+    private final Backoff backoff;
+    private final Consumer<EventFeed> onEnd;
+    private final CompletableFuture<EventStream> ready = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private ByteString receivedToken;
+    private volatile ByteString deliveredToken;
+    private @Nullable NodeStream<TailEventsRequest, TailEventsResponse> stream;
+    private EventLoop.@Nullable Timer retryTimer;
+    private boolean finished;
+
+    EventFeed(
+            TailEventsRequest request,
+            Consumer<RegistryEvent> listener,
+            EventLoop loop,
+            NodePool nodePool,
+            Executor callbacks,
+            Backoff backoff,
+            Consumer<EventFeed> onEnd) {
+        this.request = request;
+        this.listener = listener;
+        this.loop = loop;
+        this.nodePool = nodePool;
+        this.callbacks = callbacks;
+        this.backoff = backoff;
+        this.onEnd = onEnd;
+        this.receivedToken = request.getResumeToken();
+        this.deliveredToken = request.getResumeToken();
+    }
+
+    @Override
+    public String token() {
+        return EventMapper.encodeToken(deliveredToken);
+    }
+
+    @Override
+    public CompletableFuture<EventStream> ready() {
+        return ready.copy();
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+        return ended.copy();
+    }
+
+    @Override
+    public void close() {
+        loop.execute(() -> finish(null));
+    }
+
+    // ---- event loop -------------------------------------------------------------------------------------------------
+
+    void start() {
+        if (!finished) {
+            retryTimer = null;
+            NodeStream<TailEventsRequest, TailEventsResponse> next =
+                    new NodeStream<>(loop, nodePool.readAddress(), this::frameReceived, this::streamEnded);
+            stream = next;
+            next.open(observer -> EventsGrpc.newStub(nodePool.channel(next.address()))
+                    .tail(request.toBuilder().setResumeToken(receivedToken).build(), observer));
+            next.expectFrameWithin(SILENCE_TIMEOUT);
+        }
+    }
+
+    /** Fails the feed before it has started, because the client is closed. */
+    void failClosed() {
+        finished = true;
+        RuntimeException cause = ErrorMapper.clientClosed();
+        ready.completeExceptionally(cause);
+        ended.completeExceptionally(cause);
+    }
+
+    /** Ends the feed. {@code why} is null after {@link #close}, and otherwise the reason why it cannot continue. */
+    void finish(@Nullable RuntimeException cause) {
+        if (finished) {
+            return;
+        }
+        finished = true;
+        if (retryTimer != null) {
+            retryTimer.cancel();
+        }
+        if (stream != null) {
+            stream.cancel();
+        }
+        onEnd.accept(this);
+        // On the listener thread, after the events that are still being delivered.
+        callbacks.execute(() -> {
+            RuntimeException failure = cause == null ? new IllegalStateException("the feed was closed") : cause;
+            ready.completeExceptionally(failure);
+            if (cause == null) {
+                ended.complete(null);
+            } else {
+                ended.completeExceptionally(cause);
+            }
+        });
+    }
+
+    private void frameReceived(NodeStream<TailEventsRequest, TailEventsResponse> from, TailEventsResponse frame) {
+        backoff.reset();
+        receivedToken = frame.getResumeToken();
+        callbacks.execute(() -> {
+            deliver(frame);
+            // The silence of the node counts from now on, without the time in the listener.
+            loop.execute(() -> {
+                from.expectFrameWithin(SILENCE_TIMEOUT);
+                from.requestNext();
+            });
+        });
+    }
+
+    private void streamEnded(NodeStream<TailEventsRequest, TailEventsResponse> from, CallFailure failure) {
+        stream = null;
+        LOG.debug("the event stream from {} ended: {}", from.address(), failure.error());
+        if (failure.answered() && isFinal(failure.error().getReason())) {
+            finish(ErrorMapper.exception(failure.error()));
+            return;
+        }
+        if (failure.answered()) {
+            nodePool.requestRefused(from.address());
+        } else {
+            nodePool.connectionFailed(from.address(), failure);
+        }
+        retryTimer = loop.schedule(backoff.next(), this::start);
+    }
+
+    /** Returns whether every node would refuse the subscription for this reason. */
+    private static boolean isFinal(Reason reason) {
+        return reason == Reason.REASON_NOT_RETAINED
+                || reason == Reason.REASON_INVALID
+                || reason == Reason.REASON_WRONG_CLUSTER
+                || reason == Reason.REASON_UNSUPPORTED;
+    }
+
+    /** Runs on the listener thread. */
+    private void deliver(TailEventsResponse frame) {
+        for (Event event : frame.getEventsList()) {
+            try {
+                listener.accept(EventMapper.event(event));
+            } catch (RuntimeException e) {
+                LOG.warn("an event listener failed at event {}; it receives the next event", event.getSequence(), e);
+            }
+        }
+        deliveredToken = frame.getResumeToken();
+        ready.complete(this);
+    }
+}

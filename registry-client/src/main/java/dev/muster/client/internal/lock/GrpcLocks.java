@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.lock;
+
+import dev.muster.client.Candidate;
+import dev.muster.client.Election;
+import dev.muster.client.Endpoint;
+import dev.muster.client.LockHolder;
+import dev.muster.client.LockRequest;
+import dev.muster.client.LookupResult;
+import dev.muster.client.MusterLock;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.internal.connection.UnaryCalls;
+import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.client.internal.view.LiveView;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** The locks and elections of a client. Thread-safe. */
+public final class GrpcLocks {
+    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+
+    private final Dependencies client;
+    private final String clientName;
+    private final Function<String, LiveView> views;
+    private final Set<LockAttempt> attempts = ConcurrentHashMap.newKeySet();
+    private final Set<HeldLock> held = ConcurrentHashMap.newKeySet();
+    private final Set<LockElection> elections = ConcurrentHashMap.newKeySet();
+
+    /** What locks need of their client. */
+    public record Dependencies(
+            EventLoop loop,
+            UnaryCalls calls,
+            BlockingCalls blocking,
+            Executor callbacks,
+            RandomGenerator random,
+            Duration requestTimeout) {}
+
+    /** {@code views} opens a view of the service that represents a lock. */
+    public GrpcLocks(Dependencies client, String clientName, Function<String, LiveView> views) {
+        this.client = client;
+        this.clientName = clientName;
+        this.views = views;
+    }
+
+    public MusterLock lock(LockRequest request) {
+        return client.blocking().awaitRead(lockAsync(request), LockAttempt.limited(request.maxWait()));
+    }
+
+    /** Cancelling the result ends the attempt. */
+    public CompletableFuture<MusterLock> lockAsync(LockRequest request) {
+        Objects.requireNonNull(request, "request");
+        LockAttempt attempt = new LockAttempt(request, holder(request), client, views.apply(request.name()), held);
+        attempts.add(attempt);
+        CompletableFuture<MusterLock> result = attempt.start();
+        Futures.whenDone(result, (lock, failure) -> attempts.remove(attempt));
+        return result;
+    }
+
+    public Election elect(String name, Candidate candidate) {
+        LockElection election = new LockElection(name, candidate, client.loop(), this::lockAsync, elections::remove);
+        elections.add(election);
+        election.start();
+        return election;
+    }
+
+    /**
+     * Ends all attempts and releases all locks, except for those that are kept. Completes when the registry has answered. Called on
+     * the event loop.
+     */
+    public CompletableFuture<Void> closeAsync() {
+        elections.forEach(LockElection::end);
+        attempts.forEach(attempt -> attempt.fail(ErrorMapper.clientClosed()));
+        return CompletableFuture.allOf(held.stream()
+                .filter(lock -> !lock.isKept())
+                .map(HeldLock::closeAsync)
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private ServiceInstance holder(LockRequest request) {
+        String host = hostName();
+        String owner = request.owner().isEmpty()
+                ? clientName + " on " + host + ", process "
+                        + ProcessHandle.current().pid()
+                : request.owner();
+        // An instance needs an endpoint. The host shows where the lock is held; nothing listens at the port.
+        return ServiceInstance.of(LockAttempt.key(request.name()))
+                .endpoints(List.of(new Endpoint("lock", "none", host, 1)))
+                .metadata(LockAttempt.OWNER, owner);
+    }
+
+    /** The holder of a lock, according to a lookup of the instance that represents it. */
+    public static Stream<LockHolder> holder(LookupResult found) {
+        return found.instances().stream()
+                .map(holder -> new LockHolder(
+                        holder.service(),
+                        holder.metadata().getOrDefault(LockAttempt.OWNER, ""),
+                        HeldLock.token(
+                                found.position().epochOrdinal(),
+                                holder.listing().incarnation()),
+                        holder.listing().registeredAt()));
+    }
+
+    /** The name of this host without a question to a name server. */
+    private static String hostName() {
+        String name;
+        try {
+            name = Files.readString(HOST_NAME).strip();
+        } catch (IOException e) {
+            name = Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
+        }
+        return name.matches("[A-Za-z0-9]([A-Za-z0-9.-]{0,61}[A-Za-z0-9])?") ? name : "localhost";
+    }
+}

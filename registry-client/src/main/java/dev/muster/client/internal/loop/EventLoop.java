@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.loop;
+
+import java.time.Duration;
+
+/**
+ * The single thread that owns all mutable state of a client, with its timers. Tasks run one after the other in
+ * submission order, never nested. An exception in one task does not affect the next. Thread-safe.
+ */
+public interface EventLoop {
+    /**
+     * Runs the task asynchronously. No task is dropped, because a caller may wait for its effect: tasks submitted after
+     * the loop has ended run on the thread of a caller, still one at a time.
+     */
+    void execute(Runnable task);
+
+    /** Runs the task after the delay, unless it is cancelled or the loop is closed before. */
+    Timer schedule(Duration delay, Runnable task);
+
+    /** The monotonic clock of the timers, in nanoseconds. */
+    long nanoTime();
+
+    /**
+     * The wall clock, in milliseconds since 1970. Only for times that other processes read, never for decisions of this
+     * one.
+     */
+    long epochMillis();
+
+    /** Returns whether the caller runs on this loop, where it must not block. */
+    boolean inLoop();
+
+    /** Ends the thread after the current task. */
+    void close();
+
+    /** A scheduled task. */
+    interface Timer {
+        /** Prevents the task from running. */
+        void cancel();
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.loop;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.MusterException.Reason;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Utilities for futures. Stateless. */
+public final class Futures {
+    private Futures() {}
+
+    /** Calls the listener with the value or the failure when the future completes. */
+    public static <T> void whenDone(
+            CompletableFuture<T> future, BiConsumer<? super @Nullable T, ? super @Nullable Throwable> listener) {
+        var unused = future.whenComplete(listener);
+    }
+
+    /** Completes {@code to} with the result of {@code from}. */
+    public static <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
+        whenDone(from, (value, failure) -> {
+            if (value == null) {
+                to.completeExceptionally(failure == null ? new IllegalStateException("no value") : failure);
+            } else {
+                to.complete(value);
+            }
+        });
+    }
+
+    /**
+     * Returns a future for the application. It fails with the original exception instead of a
+     * {@link java.util.concurrent.CompletionException}, and cancelling it does not cancel the inner future.
+     */
+    public static <T, R> CompletableFuture<R> forCaller(CompletableFuture<T> inner, Function<T, R> result) {
+        CompletableFuture<R> outer = new CompletableFuture<>();
+        whenDone(inner, (value, failure) -> {
+            if (value == null) {
+                outer.completeExceptionally(failure == null ? new IllegalStateException("no value") : failure);
+            } else {
+                complete(outer, value, result);
+            }
+        });
+        return outer;
+    }
+
+    private static <T, R> void complete(CompletableFuture<R> outer, T value, Function<T, R> result) {
+        try {
+            outer.complete(result.apply(value));
+        } catch (RuntimeException e) {
+            outer.completeExceptionally(new MusterException(
+                    Reason.INTERNAL,
+                    Fate.APPLIED,
+                    "the client cannot decode the answer of the registry: " + e.getMessage(),
+                    0,
+                    e));
+        }
+    }
+
+    /** Wraps the failure of a call in an exception with the caller's stack trace. */
+    public static RuntimeException withCallerStack(Throwable failure) {
+        if (failure instanceof MusterException known) {
+            return new MusterException(known.reason(), known.fate(), known.detail(), known.incarnation(), known);
+        }
+        return new IllegalStateException("unexpected failure of a call; please report it", failure);
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.loop;
+
+import dev.muster.client.Subscription;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The listeners of a value that changes.
+ *
+ * <p>Each listener receives one value at a time, in order. A slow listener misses intermediate values but always
+ * receives the latest, so no queue grows. {@link #publish} is confined to the event loop; the rest is thread-safe.
+ */
+public final class Listeners<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
+
+    private final EventLoop loop;
+    private final Executor executor;
+    private final List<Listener> all = new CopyOnWriteArrayList<>();
+
+    public Listeners(EventLoop loop, Executor executor) {
+        this.loop = loop;
+        this.executor = executor;
+    }
+
+    /** Adds a listener. It first receives the current value, unless {@code now} returns null. */
+    public Subscription add(Consumer<T> consumer, Supplier<? extends @Nullable T> now) {
+        Objects.requireNonNull(consumer, "listener");
+        Listener listener = new Listener(consumer);
+        // On the event loop, where the value changes. The listener therefore neither misses nor repeats a value between
+        // the first one and the next.
+        loop.execute(() -> register(listener, now.get()));
+        return () -> {
+            listener.closed = true;
+            all.remove(listener);
+        };
+    }
+
+    private void register(Listener listener, @Nullable T first) {
+        if (!listener.closed) {
+            all.add(listener);
+            if (first != null) {
+                listener.offer(first);
+            }
+        }
+    }
+
+    /** Passes a new value to all listeners. Called on the event loop. */
+    public void publish(T value) {
+        for (Listener listener : all) {
+            listener.offer(value);
+        }
+    }
+
+    private final class Listener {
+        private final Consumer<T> consumer;
+        private final AtomicReference<@Nullable T> newest = new AtomicReference<>();
+        private volatile boolean closed;
+
+        Listener(Consumer<T> consumer) {
+            this.consumer = consumer;
+        }
+
+        void offer(T value) {
+            if (newest.getAndSet(value) == null) {
+                executor.execute(this::deliver);
+            }
+        }
+
+        private void deliver() {
+            T value = newest.getAndSet(null);
+            if (value == null || closed) {
+                return;
+            }
+            try {
+                consumer.accept(value);
+            } catch (RuntimeException e) {
+                LOG.warn("a listener failed; it receives the next value", e);
+            }
+        }
+    }
+}

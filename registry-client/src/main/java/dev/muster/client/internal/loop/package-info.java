@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The event loop that owns the state of a client, and the ways between it and the threads of the application: blocking calls,
+ * futures and listeners.
+ */
+@NullMarked
+package dev.muster.client.internal.loop;
+
+import org.jspecify.annotations.NullMarked;

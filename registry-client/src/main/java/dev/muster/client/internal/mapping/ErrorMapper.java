@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.mapping;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.status.ErrorStatus;
+import dev.muster.v1.Error;
+import dev.muster.v1.Reason;
+import io.grpc.Status;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts failures of gRPC calls into typed errors of the registry, and those into {@link MusterException}s.
+ * Stateless.
+ */
+public final class ErrorMapper {
+    private ErrorMapper() {}
+
+    /**
+     * Why a call or a stream failed.
+     *
+     * @param error the error in the registry's form
+     * @param answered whether the registry reported the error; otherwise the connection failed
+     * @param delivered whether the request may have reached a node
+     * @param certificateRefused whether the node did not accept the certificate of this client
+     */
+    public record CallFailure(Error error, boolean answered, boolean delivered, boolean certificateRefused) {
+        public CallFailure(Error error, boolean answered, boolean delivered) {
+            this(error, answered, delivered, false);
+        }
+
+        /** Returns whether the registry refuses this client, so that another node will probably refuse it, too. */
+        public boolean isRefusal() {
+            return certificateRefused
+                    || (answered
+                            && (error.getReason() == Reason.REASON_UNAUTHENTICATED
+                                    || error.getReason() == Reason.REASON_PERMISSION_DENIED));
+        }
+
+        /** Returns the exception for callers whose request was not executed. */
+        public MusterException exception(String address) {
+            return new MusterException(reason(error.getReason()), Fate.NOT_APPLIED, describe(address));
+        }
+
+        /** Returns a description for people that names the node. */
+        public String describe(String address) {
+            return address + ": " + error.getMessage();
+        }
+
+        /**
+         * Returns the fate of a write that failed this way: after a connection failure it may have been executed if the
+         * request was delivered.
+         */
+        public Fate writeFate() {
+            return answered ? fate(error.getReason()) : delivered ? Fate.UNKNOWN : Fate.NOT_APPLIED;
+        }
+    }
+
+    /** Creates the exception for calls after the client was closed. */
+    public static MusterException clientClosed() {
+        return new MusterException(
+                MusterException.Reason.UNAVAILABLE,
+                Fate.NOT_APPLIED,
+                "this client is closed (expected: calls before close())");
+    }
+
+    /** Converts a refusal by the registry. */
+    public static MusterException exception(Error error) {
+        return exception(error, fate(error.getReason()));
+    }
+
+    /** Converts a refusal by the registry whose fate is known from the context. */
+    public static MusterException exception(Error error, Fate fate) {
+        return new MusterException(reason(error.getReason()), fate, error.getMessage(), error.getIncarnation(), null);
+    }
+
+    /** Creates an error in the registry's form. */
+    public static Error error(Reason reason, String message) {
+        return Error.newBuilder().setReason(reason).setMessage(message).build();
+    }
+
+    /** Classifies the exception with which a call or a stream ended. */
+    public static CallFailure callFailure(Throwable thrown) {
+        Optional<Error> registryError = ErrorStatus.error(thrown);
+        if (registryError.isPresent()) {
+            return new CallFailure(registryError.get(), true, true);
+        }
+        Status status = Status.fromThrowable(thrown);
+        String connectFailure = connectFailure(thrown);
+        if (connectFailure != null) {
+            return new CallFailure(
+                    error(Reason.REASON_UNAVAILABLE, connectFailure), false, false, TlsFailure.isRefusal(thrown));
+        }
+        boolean delivered = status.getCode() != Status.Code.UNIMPLEMENTED;
+        return new CallFailure(error(reason(status.getCode()), detail(status)), false, delivered);
+    }
+
+    /** Returns whether a write of a session must be sent again with the same sequence after this refusal. */
+    public static boolean requiresResend(Reason reason) {
+        return switch (reason) {
+            case REASON_NOT_LEADER,
+                    REASON_UNAVAILABLE,
+                    REASON_STALE_TERM,
+                    REASON_UNKNOWN_OUTCOME,
+                    REASON_STALE_GENERATION,
+                    REASON_OUT_OF_SEQUENCE -> true;
+            case REASON_UNSPECIFIED,
+                    REASON_INVALID,
+                    REASON_NOT_FOUND,
+                    REASON_FENCED,
+                    REASON_SESSION_UNKNOWN,
+                    REASON_LEASE_UNKNOWN,
+                    REASON_CONFLICT,
+                    REASON_LIMIT,
+                    REASON_UNSUPPORTED,
+                    REASON_WRONG_CLUSTER,
+                    REASON_TOO_OLD,
+                    REASON_EXHAUSTED,
+                    REASON_CLOSED,
+                    REASON_NOT_RETAINED,
+                    REASON_PERMISSION_DENIED,
+                    REASON_UNAUTHENTICATED,
+                    REASON_INTERNAL,
+                    UNRECOGNIZED -> false;
+        };
+    }
+
+    /**
+     * Returns whether the refusal depends on the registry's state. It is then the recorded outcome of the write, and
+     * its sequence is used up.
+     */
+    public static boolean isFinalOutcome(Reason reason) {
+        return reason == Reason.REASON_NOT_FOUND
+                || reason == Reason.REASON_FENCED
+                || reason == Reason.REASON_CONFLICT
+                || reason == Reason.REASON_LEASE_UNKNOWN
+                || reason == Reason.REASON_EXHAUSTED
+                || reason == Reason.REASON_CLOSED
+                || reason == Reason.REASON_PERMISSION_DENIED;
+    }
+
+    /** Returns whether the same call may succeed at another node or a little later. */
+    public static boolean isTransient(Reason reason) {
+        return reason == Reason.REASON_NOT_LEADER
+                || reason == Reason.REASON_UNAVAILABLE
+                || reason == Reason.REASON_STALE_TERM;
+    }
+
+    /** Returns whether the same read may succeed at another node or a little later. */
+    public static boolean isRetryableRead(Reason reason) {
+        return isTransient(reason) || reason == Reason.REASON_TOO_OLD || reason == Reason.REASON_UNKNOWN_OUTCOME;
+    }
+
+    private static Fate fate(Reason reason) {
+        return reason == Reason.REASON_UNKNOWN_OUTCOME ? Fate.UNKNOWN : Fate.NOT_APPLIED;
+    }
+
+    static MusterException.Reason reason(Reason reason) {
+        return switch (reason) {
+            case REASON_INVALID -> MusterException.Reason.INVALID;
+            case REASON_NOT_FOUND -> MusterException.Reason.NOT_FOUND;
+            case REASON_FENCED -> MusterException.Reason.FENCED;
+            case REASON_SESSION_UNKNOWN -> MusterException.Reason.SESSION_UNKNOWN;
+            case REASON_STALE_GENERATION -> MusterException.Reason.STALE_GENERATION;
+            case REASON_OUT_OF_SEQUENCE -> MusterException.Reason.OUT_OF_SEQUENCE;
+            case REASON_LEASE_UNKNOWN -> MusterException.Reason.LEASE_UNKNOWN;
+            case REASON_CONFLICT -> MusterException.Reason.CONFLICT;
+            case REASON_LIMIT -> MusterException.Reason.LIMIT;
+            case REASON_STALE_TERM -> MusterException.Reason.STALE_TERM;
+            case REASON_UNSUPPORTED -> MusterException.Reason.UNSUPPORTED;
+            case REASON_WRONG_CLUSTER -> MusterException.Reason.WRONG_CLUSTER;
+            case REASON_NOT_LEADER -> MusterException.Reason.NOT_LEADER;
+            case REASON_UNAVAILABLE -> MusterException.Reason.UNAVAILABLE;
+            case REASON_UNKNOWN_OUTCOME -> MusterException.Reason.UNKNOWN_OUTCOME;
+            case REASON_TOO_OLD -> MusterException.Reason.TOO_OLD;
+            case REASON_EXHAUSTED -> MusterException.Reason.EXHAUSTED;
+            case REASON_CLOSED -> MusterException.Reason.CLOSED;
+            case REASON_NOT_RETAINED -> MusterException.Reason.NOT_RETAINED;
+            case REASON_PERMISSION_DENIED -> MusterException.Reason.PERMISSION_DENIED;
+            case REASON_UNAUTHENTICATED -> MusterException.Reason.UNAUTHENTICATED;
+            case REASON_INTERNAL, REASON_UNSPECIFIED, UNRECOGNIZED -> MusterException.Reason.INTERNAL;
+        };
+    }
+
+    private static Reason reason(Status.Code code) {
+        return switch (code) {
+            case INVALID_ARGUMENT, OUT_OF_RANGE -> Reason.REASON_INVALID;
+            case UNIMPLEMENTED -> Reason.REASON_UNSUPPORTED;
+            case RESOURCE_EXHAUSTED -> Reason.REASON_LIMIT;
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, ABORTED, OK -> Reason.REASON_UNAVAILABLE;
+            case UNKNOWN,
+                    NOT_FOUND,
+                    ALREADY_EXISTS,
+                    PERMISSION_DENIED,
+                    FAILED_PRECONDITION,
+                    INTERNAL,
+                    DATA_LOSS,
+                    UNAUTHENTICATED -> Reason.REASON_INTERNAL;
+        };
+    }
+
+    /** Returns why no connection could be established; null if there may have been one. */
+    private static @Nullable String connectFailure(Throwable thrown) {
+        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
+                return "the host name cannot be resolved";
+            }
+            if (cause instanceof ConnectException) {
+                return "no connection (" + firstLine(String.valueOf(cause.getMessage())) + ")";
+            }
+        }
+        return TlsFailure.explain(thrown).map(ErrorMapper::firstLine).orElse(null);
+    }
+
+    private static String detail(Status status) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "no answer in time";
+        }
+        String detail =
+                status.getCode() + (status.getDescription() == null ? "" : ": " + firstLine(status.getDescription()));
+        return status.getCode() == Status.Code.UNIMPLEMENTED
+                ? "the node or the leader runs an older release without this operation; upgrade all nodes first ("
+                        + detail + ")"
+                : detail;
+    }
+
+    private static String firstLine(String text) {
+        return text.lines().findFirst().orElse("");
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.registration;
+
+import dev.muster.client.InstanceUpdate;
+import dev.muster.client.MusterException;
+import dev.muster.client.ServiceInstance;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The instance as a registration wants it: as the registry last accepted it, with the updates since then. A new registration
+ * contains both, so no update is lost and the latest values win. Confined to the event loop, except for {@link #value}.
+ */
+final class DesiredInstance {
+    /** An update that the registry has not accepted yet. */
+    record PendingUpdate(InstanceUpdate update, CompletableFuture<Void> applied) {}
+
+    /** What a registration contains. */
+    record Content(ServiceInstance instance, List<PendingUpdate> updates) {}
+
+    private final List<PendingUpdate> updates = new ArrayList<>();
+    private ServiceInstance accepted;
+    private volatile ServiceInstance value;
+
+    DesiredInstance(ServiceInstance instance) {
+        this.accepted = instance;
+        this.value = instance;
+    }
+
+    /** Returns the instance with all updates. Thread-safe. */
+    ServiceInstance value() {
+        return value;
+    }
+
+    Content content() {
+        return new Content(value, updates());
+    }
+
+    /** Returns the updates that the registry has not accepted yet. */
+    List<PendingUpdate> updates() {
+        return List.copyOf(updates);
+    }
+
+    void add(PendingUpdate added) {
+        updates.add(added);
+        value = added.update().applyTo(value);
+    }
+
+    /** The registry has accepted a registration with this content. */
+    void accepted(Content content) {
+        accepted = content.instance();
+        updates.removeAll(content.updates());
+    }
+
+    /** The registry has accepted the update. */
+    void applied(PendingUpdate update) {
+        updates.remove(update);
+        accepted = update.update().applyTo(accepted);
+        update.applied().complete(null);
+    }
+
+    /** Removes an update that the registry has refused, so that later registrations do not contain it. */
+    void discard(PendingUpdate refused, MusterException refusal) {
+        updates.remove(refused);
+        ServiceInstance instance = accepted;
+        for (PendingUpdate other : updates) {
+            instance = other.update().applyTo(instance);
+        }
+        value = instance;
+        refused.applied().completeExceptionally(refusal);
+    }
+
+    /** Fails all updates, because nothing will be sent any more. */
+    void end(MusterException cause) {
+        List<PendingUpdate> unanswered = updates();
+        updates.clear();
+        unanswered.forEach(update -> update.applied().completeExceptionally(cause));
+    }
+}

@@ -1,0 +1,489 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.registration;
+
+import dev.muster.client.Change;
+import dev.muster.client.ClientOptions;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.InstanceUpdate;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.Registration;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.Subscription;
+import dev.muster.client.internal.loop.Backoff;
+import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.loop.Listeners;
+import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.registration.DesiredInstance.Content;
+import dev.muster.client.internal.registration.DesiredInstance.PendingUpdate;
+import dev.muster.client.internal.session.HistoryId;
+import dev.muster.client.internal.session.PendingWrite;
+import dev.muster.client.internal.session.Session;
+import dev.muster.client.internal.session.SessionListener;
+import dev.muster.v1.RegisterResponse;
+import dev.muster.v1.ReplacedInstance;
+import dev.muster.v1.Request;
+import dev.muster.v1.Result;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A registration that the client repeats whenever it is lost. Its state is confined to the event loop; other threads
+ * read volatile copies.
+ *
+ * <p>{@link DesiredInstance} has the instance with its updates. After a temporary refusal the registration retries with
+ * backoff. After {@link Reason#FENCED} it stops permanently, because the newer process has priority.
+ *
+ * <p>It names the incarnation that it supersedes only within the history that assigned this incarnation. After a
+ * restore, old incarnations are meaningless and the instance registers as a new one. A {@link Claim} that another
+ * process stored can provide the initial incarnation.
+ */
+final class MaintainedRegistration implements Registration, SessionListener {
+    private static final Logger LOG = LoggerFactory.getLogger(MaintainedRegistration.class);
+
+    /** The pause before another attempt when only an operator can change the answer. */
+    static final Duration PERMISSION_PAUSE = Duration.ofSeconds(5);
+
+    private final InstanceKey key;
+    private final EventLoop loop;
+    private final BlockingCalls blocking;
+    private final Session session;
+    private final ClientOptions options;
+    private final Backoff backoff;
+    private final Consumer<MaintainedRegistration> onEnd;
+    private final Listeners<State> listeners;
+
+    private final CompletableFuture<Registration> acceptance = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final DesiredInstance desired;
+    private boolean wasAccepted;
+    /** Whether the registry may still have the instance of a refused session, until the lease ends. */
+    private boolean isLeftBehind;
+
+    private int attempt;
+    private @Nullable PendingWrite pendingRegistration;
+    private EventLoop.@Nullable Timer retryTimer;
+
+    private volatile State state = State.REGISTERING;
+    private volatile Claim claim;
+    private volatile @Nullable MusterException problem;
+
+    MaintainedRegistration(
+            Change.Register change,
+            Claim claim,
+            EventLoop loop,
+            BlockingCalls blocking,
+            Session session,
+            ClientOptions options,
+            Backoff backoff,
+            Executor callbacks,
+            Consumer<MaintainedRegistration> onEnd) {
+        this.key = change.key();
+        this.desired = new DesiredInstance(change.instance());
+        this.claim = claim;
+        this.loop = loop;
+        this.blocking = blocking;
+        this.session = session;
+        this.options = options;
+        this.backoff = backoff;
+        this.onEnd = onEnd;
+        this.listeners = new Listeners<>(loop, callbacks);
+    }
+
+    /** Starts to register. Called on the event loop. */
+    void start() {
+        session.addListener(this);
+        if (!state.isFinal()) {
+            register();
+        }
+    }
+
+    /** Completes with this registration when the registry first accepts it, or fails if it never will. */
+    CompletableFuture<Registration> acceptance() {
+        return acceptance;
+    }
+
+    @Override
+    public ServiceInstance instance() {
+        return desired.value();
+    }
+
+    @Override
+    public State state() {
+        return state;
+    }
+
+    @Override
+    public long incarnation() {
+        return claim.incarnation();
+    }
+
+    @Override
+    public String claim() {
+        return claim.toString();
+    }
+
+    @Override
+    public Optional<MusterException> problem() {
+        return Optional.ofNullable(problem);
+    }
+
+    @Override
+    public void update(InstanceUpdate update) {
+        blocking.await(updateAsync(update));
+    }
+
+    @Override
+    public CompletableFuture<Void> updateAsync(InstanceUpdate update) {
+        Objects.requireNonNull(update, "update");
+        if (update.weight().isPresent() && update.weight().getAsInt() == 0) {
+            throw new IllegalArgumentException("weight of " + key
+                    + ": 0 (expected: 1 to 65535, since it may have to be registered again; set its status to"
+                    + " DRAINING instead)");
+        }
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        loop.execute(() -> addUpdate(new PendingUpdate(update, applied)));
+        return applied;
+    }
+
+    @Override
+    public Subscription onState(Consumer<State> listener) {
+        return listeners.add(listener, () -> state);
+    }
+
+    @Override
+    public void drain(Duration notice) {
+        blocking.awaitClosed(drainAsync(notice), notice);
+    }
+
+    @Override
+    public CompletableFuture<Void> drainAsync(Duration notice) {
+        Objects.requireNonNull(notice, "notice");
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        loop.execute(() -> {
+            if (state == State.REGISTERED) {
+                addUpdate(new PendingUpdate(
+                        InstanceUpdate.none().status(InstanceStatus.DRAINING), new CompletableFuture<>()));
+                loop.schedule(notice, () -> close(closed));
+                Futures.whenDone(ended, (nothing, failure) -> closed.complete(null));
+            } else {
+                close(closed);
+            }
+        });
+        return closed;
+    }
+
+    @Override
+    public void close() {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        loop.execute(() -> close(closed));
+        blocking.awaitClosed(closed);
+    }
+
+    /** Completes the future when the instance is deregistered, or when it is useless to wait for that. */
+    private void close(CompletableFuture<Void> closed) {
+        closeAsync();
+        CompletableFuture<Void> done = session.isOpen() ? ended : CompletableFuture.completedFuture(null);
+        Futures.whenDone(done, (nothing, failure) -> closed.complete(null));
+        loop.schedule(options.requestTimeout(), () -> closed.complete(null));
+    }
+
+    // ---- registration -----------------------------------------------------------------------------------------------
+
+    @Override
+    public void sessionLost() {
+        isLeftBehind = false;
+        if (state == State.CLOSED) {
+            // The instance was removed together with the session.
+            end();
+        } else if (!state.isFinal()) {
+            register();
+        }
+    }
+
+    /** The lease can no longer be renewed. The registration is repeated when the registry accepts the session again. */
+    @Override
+    public void sessionRefused(MusterException refusal) {
+        if (!state.isFinal()) {
+            problem = refusal;
+            if (isRegistered()) {
+                LOG.warn("{} is no longer registered; retrying: {}", key, refusal.getMessage());
+                isLeftBehind = true;
+                register();
+            }
+        }
+    }
+
+    @Override
+    public boolean isRegistered() {
+        return state == State.REGISTERED;
+    }
+
+    @Override
+    public void instanceReplaced(ReplacedInstance instance) {
+        if (instance.getIncarnation() == claim.incarnation()) {
+            verifyNotReplaced();
+        }
+    }
+
+    /**
+     * Repeats the current registration. The registry answers without a change, or refuses with FENCED if a newer
+     * process is registered.
+     */
+    @Override
+    public void verifyNotReplaced() {
+        if (isRegistered()) {
+            sendRegistration();
+        }
+    }
+
+    private void register() {
+        setState(State.REGISTERING);
+        sendRegistration();
+    }
+
+    private void sendRegistration() {
+        cancelRetry();
+        int thisAttempt = ++attempt;
+        cancelUnsentRegistration();
+        AtomicReference<Content> sent = new AtomicReference<>(desired.content());
+        PendingWrite write = session.submit(PendingWrite.withoutDeadline(history -> {
+            // Updates that were made until now are part of it.
+            sent.set(desired.content());
+            return registration(desired.value(), history);
+        }));
+        pendingRegistration = write;
+        Futures.whenDone(write.answer(), (result, failure) -> {
+            if (thisAttempt == attempt) {
+                pendingRegistration = null;
+                registrationAnswered(Objects.requireNonNull(sent.get()), result, failure);
+            }
+        });
+    }
+
+    private Request.Builder registration(ServiceInstance instance, HistoryId history) {
+        long supersedes = history.equals(claim.history()) ? claim.incarnation() : 0;
+        return Request.newBuilder()
+                .setRegister(MessageMapper.register(new Change.Register(instance, supersedes), options.namespace()));
+    }
+
+    private void registrationAnswered(Content sent, @Nullable Result result, @Nullable Throwable failure) {
+        if (result != null) {
+            registrationAccepted(sent, result.getRegister());
+        } else if (state == State.CLOSED) {
+            endUnregistered();
+        } else if (failure instanceof MusterException refusal) {
+            registrationRefused(sent, refusal);
+        }
+    }
+
+    private void registrationAccepted(Content sent, RegisterResponse response) {
+        claim = new Claim(session.history(), response.getIncarnation());
+        isLeftBehind = false;
+        if (state == State.CLOSED) {
+            deregister();
+            return;
+        }
+        desired.accepted(sent);
+        wasAccepted = true;
+        problem = null;
+        backoff.reset();
+        setState(State.REGISTERED);
+        LOG.info("{} is registered as incarnation {}", key, claim.incarnation());
+        sent.updates().forEach(update -> update.applied().complete(null));
+        acceptance.complete(this);
+        desired.updates().forEach(this::sendUpdate);
+    }
+
+    private void registrationRefused(Content sent, MusterException refusal) {
+        MusterException previous = problem;
+        problem = refusal;
+        boolean permanent = refusal.reason() == Reason.INVALID
+                || refusal.reason() == Reason.UNSUPPORTED
+                || refusal.reason() == Reason.PERMISSION_DENIED;
+        if (refusal.reason() == Reason.FENCED) {
+            terminate(State.FENCED, refusal);
+        } else if (permanent && !wasAccepted) {
+            terminate(State.REFUSED, refusal);
+        } else if (permanent && !sent.updates().isEmpty()) {
+            sent.updates().forEach(update -> desired.discard(update, refusal));
+            register();
+        } else {
+            if (previous == null || previous.reason() != refusal.reason()) {
+                LOG.warn("{} is not registered; retrying: {}", key, refusal.getMessage());
+            }
+            Duration pause = backoff.next();
+            retryTimer = loop.schedule(permanent ? PERMISSION_PAUSE : pause, this::register);
+        }
+    }
+
+    // ---- updates ----------------------------------------------------------------------------------------------------
+
+    private void addUpdate(PendingUpdate pending) {
+        if (state.isFinal()) {
+            pending.applied()
+                    .completeExceptionally(new MusterException(
+                            Reason.INVALID, Fate.NOT_APPLIED, "update of " + key + ": its registration is " + state));
+            return;
+        }
+        desired.add(pending);
+        EventLoop.Timer timer = loop.schedule(
+                options.requestTimeout(),
+                () -> pending.applied()
+                        .completeExceptionally(new MusterException(
+                                Reason.UNKNOWN_OUTCOME,
+                                Fate.UNKNOWN,
+                                "no answer to the update of " + key + " within "
+                                        + options.requestTimeout().toMillis()
+                                        + " ms; the client keeps it and sends it again if necessary")));
+        Futures.whenDone(pending.applied(), (nothing, failure) -> timer.cancel());
+        if (state == State.REGISTERED) {
+            sendUpdate(pending);
+        }
+    }
+
+    private void sendUpdate(PendingUpdate pending) {
+        int thisAttempt = attempt;
+        Change.Update update = new Change.Update(key, pending.update(), claim.incarnation(), 0);
+        Futures.whenDone(write(update), (result, failure) -> {
+            if (thisAttempt == attempt && !state.isFinal()) {
+                updateAnswered(pending, failure);
+            }
+        });
+    }
+
+    private void updateAnswered(PendingUpdate pending, @Nullable Throwable failure) {
+        if (failure == null) {
+            desired.applied(pending);
+        } else if (failure instanceof MusterException refusal) {
+            switch (refusal.reason()) {
+                case FENCED -> terminate(State.FENCED, refusal);
+                case NOT_FOUND, CONFLICT, LEASE_UNKNOWN -> register();
+                default -> desired.discard(pending, refusal);
+            }
+        }
+    }
+
+    // ---- closing ----------------------------------------------------------------------------------------------------
+
+    /** Stops, and deregisters the instance if it is registered. Called on the event loop, possibly more than once. */
+    void closeAsync() {
+        if (!state.isFinal()) {
+            boolean registered = state == State.REGISTERED;
+            setFinalState(
+                    State.CLOSED,
+                    new MusterException(
+                            Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, "the registration of " + key + " was closed"));
+            if (registered) {
+                deregister();
+            } else if (!isRegistrationSent()) {
+                // The cancelled registration is not answered any more.
+                attempt++;
+                cancelUnsentRegistration();
+                endUnregistered();
+            }
+        }
+    }
+
+    /** Stops. The end of the session deregisters the instance. Called on the event loop, possibly more than once. */
+    @Override
+    public void clientClosed() {
+        if (!state.isFinal()) {
+            setFinalState(
+                    State.CLOSED,
+                    new MusterException(Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, "the client of " + key + " was closed"));
+            end();
+        }
+    }
+
+    /** Returns why the registration was not accepted in time. Called on the event loop. */
+    MusterException timeoutException() {
+        MusterException last = problem;
+        String detail =
+                key + " was not accepted within " + options.requestTimeout().toMillis() + " ms"
+                        + (last == null ? session.lastErrorSuffix() : "; last refusal: " + last.detail());
+        return isRegistrationSent()
+                ? new MusterException(Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, detail)
+                : new MusterException(Reason.UNAVAILABLE, Fate.NOT_APPLIED, detail);
+    }
+
+    private boolean isRegistrationSent() {
+        PendingWrite write = pendingRegistration;
+        return write != null && write.sendCount() > 0;
+    }
+
+    private void cancelUnsentRegistration() {
+        PendingWrite write = pendingRegistration;
+        if (write != null && write.sendCount() == 0) {
+            write.answer().cancel(false);
+        }
+    }
+
+    /** Ends after the last registration was not accepted. An earlier one may still be in the registry. */
+    private void endUnregistered() {
+        if (isLeftBehind) {
+            deregister();
+        } else {
+            end();
+        }
+    }
+
+    private void deregister() {
+        attempt++;
+        Change.Deregister change = new Change.Deregister(key, claim.incarnation());
+        Futures.whenDone(write(change), (result, failure) -> end());
+    }
+
+    private CompletableFuture<Result> write(Change change) {
+        return session.submit(
+                        PendingWrite.withoutDeadline(history -> MessageMapper.request(change, options.namespace())))
+                .answer();
+    }
+
+    private void terminate(State last, MusterException cause) {
+        LOG.warn("{} is {}, and this registration has ended: {}", key, last, cause.getMessage());
+        setFinalState(last, cause);
+        end();
+    }
+
+    private void setFinalState(State last, MusterException cause) {
+        cancelRetry();
+        setState(last);
+        desired.end(cause);
+        acceptance.completeExceptionally(cause);
+    }
+
+    private void end() {
+        attempt++;
+        session.removeListener(this);
+        if (ended.complete(null)) {
+            onEnd.accept(this);
+        }
+    }
+
+    private void setState(State next) {
+        if (state != next) {
+            state = next;
+            listeners.publish(next);
+        }
+    }
+
+    private void cancelRetry() {
+        if (retryTimer != null) {
+            retryTimer.cancel();
+            retryTimer = null;
+        }
+    }
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.session;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.v1.DeregisterRequest;
+import dev.muster.v1.Request;
+import dev.muster.v1.Result;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write of a session that waits for its answer. The request is encoded when the write receives its sequence, and is
+ * identical in every retransmission. Confined to the event loop, except for {@link #answer}.
+ */
+public final class PendingWrite {
+    /** An empty deregistration. Every registry refuses it and records the refusal as the outcome of its sequence. */
+    private static final RequestFactory FILLER =
+            history -> Request.newBuilder().setDeregister(DeregisterRequest.getDefaultInstance());
+
+    private final RequestFactory requestFactory;
+    private final long deadlineNanos;
+    private final boolean hasDeadline;
+    private final CompletableFuture<Result> answer = new CompletableFuture<>();
+    private @Nullable Request request;
+    private int sendCount;
+
+    private PendingWrite(RequestFactory requestFactory, boolean hasDeadline, long deadlineNanos) {
+        this.requestFactory = requestFactory;
+        this.hasDeadline = hasDeadline;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Creates a write that fails without an answer at the deadline, a time of the loop's clock. */
+    public static PendingWrite withDeadline(long deadlineNanos, RequestFactory requestFactory) {
+        return new PendingWrite(requestFactory, true, deadlineNanos);
+    }
+
+    /** Creates a write that waits for its answer as long as the session exists. */
+    public static PendingWrite withoutDeadline(RequestFactory requestFactory) {
+        return new PendingWrite(requestFactory, false, 0);
+    }
+
+    /**
+     * Creates a write without an effect. It replaces a refused write, in case the refusal did not use up the sequence.
+     */
+    static PendingWrite filler(long sequence) {
+        PendingWrite filler = new PendingWrite(FILLER, false, 0);
+        filler.assignSequence(sequence, HistoryId.NONE);
+        return filler;
+    }
+
+    boolean isFiller() {
+        return requestFactory == FILLER;
+    }
+
+    /** Completes on the event loop with a successful result, or with a {@link MusterException}. */
+    public CompletableFuture<Result> answer() {
+        return answer;
+    }
+
+    /** Ends the write without an answer. Its fate is unknown if it was sent. */
+    void fail(String reason) {
+        answer.completeExceptionally(
+                sendCount > 0
+                        ? new MusterException(
+                                MusterException.Reason.UNKNOWN_OUTCOME,
+                                Fate.UNKNOWN,
+                                reason + "; it may have been executed")
+                        : new MusterException(
+                                MusterException.Reason.UNAVAILABLE, Fate.NOT_APPLIED, reason + "; it was not sent"));
+    }
+
+    /** Returns whether the write is answered, cancelled or expired. */
+    boolean isDone() {
+        return answer.isDone();
+    }
+
+    boolean hasDeadline() {
+        return hasDeadline;
+    }
+
+    /** Returns the time until the deadline, in nanoseconds; less than 1 after the deadline. */
+    long remainingNanos(long now) {
+        return deadlineNanos - now;
+    }
+
+    /** Returns whether the write has a sequence, which it keeps until it is answered. */
+    boolean isSequenced() {
+        return request != null;
+    }
+
+    /** Encodes the request with its sequence. Returns its size in bytes. */
+    int assignSequence(long sequence, HistoryId history) {
+        Request built = requestFactory
+                .create(history)
+                .setCorrelation(sequence)
+                .setSequence(sequence)
+                .build();
+        request = built;
+        return built.getSerializedSize();
+    }
+
+    /** Removes the sequence of a request that is too large to be sent. */
+    void clearSequence() {
+        request = null;
+    }
+
+    /** Returns the request and records that it is sent. */
+    Request send() {
+        if (request == null) {
+            throw new IllegalStateException("a write is sent before it has its sequence");
+        }
+        sendCount++;
+        return request;
+    }
+
+    /** Returns the size of the encoded request in bytes; 0 before it has a sequence. */
+    int size() {
+        return request == null ? 0 : request.getSerializedSize();
+    }
+
+    /** Returns on how many streams the write was sent. */
+    public int sendCount() {
+        return sendCount;
+    }
+
+    /** Creates the request when the history is known to which it will be sent. */
+    @FunctionalInterface
+    public interface RequestFactory {
+        Request.Builder create(HistoryId history);
+    }
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.session;
+
+import dev.muster.client.MusterException;
+import dev.muster.v1.ReplacedInstance;
+
+/** A component that depends on the session. Called on the event loop. */
+public interface SessionListener {
+    /** The session was lost, with everything registered in it. */
+    void sessionLost();
+
+    /** The registry acknowledged a keep-alive. */
+    default void keepAliveAcknowledged() {}
+
+    /** Returns whether the registry holds an instance for this listener, as far as known. */
+    default boolean isRegistered() {
+        return false;
+    }
+
+    /** Every node that serves refuses the session of this client, whose lease will therefore expire. */
+    default void sessionRefused(MusterException refusal) {}
+
+    /** Another process replaced the given instance. */
+    default void instanceReplaced(ReplacedInstance instance) {}
+
+    /** Another process may have replaced an instance while there was no stream. */
+    default void verifyNotReplaced() {}
+
+    /** The client is closed, and there will be no further session. */
+    void clientClosed();
+}

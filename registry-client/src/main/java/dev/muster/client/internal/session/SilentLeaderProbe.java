@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.session;
+
+import dev.muster.client.internal.connection.NodePool;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks other nodes for the leader while the node of a session owes an answer and sends nothing.
+ *
+ * <p>A leader whose process is suspended keeps its connections open, and another node may lead long before they break.
+ * The probe asks one node after the other: frequently at first, while an election may be in progress, and then at
+ * increasing intervals, because the cluster is probably just slow.
+ *
+ * <p>The connection of the session may also be broken while the cluster has a leader, because this client does not reach
+ * it, or because the node that forwards the session does not. The session then continues at the node that named the
+ * leader. A leader that still answers other calls is only slow, and the session stays. Each such move doubles the time
+ * until the next one, until the session makes progress. Confined to the event loop.
+ */
+final class SilentLeaderProbe {
+    static final Duration INTERVAL = Duration.ofMillis(150);
+    private static final Duration MAX_INTERVAL = Duration.ofSeconds(3);
+    /** Any election has ended after this many probes. */
+    private static final int FAST_PROBES = 10;
+
+    /** How long a node may be silent before another one that knows the leader replaces it. */
+    static final Duration MIN_PATIENCE = Duration.ofSeconds(1);
+
+    private static final Duration MAX_PATIENCE = Duration.ofSeconds(16);
+
+    /** Moves the session. */
+    interface Moves {
+        /** Another node than before is the leader. */
+        void toLeader(String leader);
+
+        /** The node of the session is silent, while this one knows the leader. */
+        void toForwardingNode(String node);
+    }
+
+    private final EventLoop loop;
+    private final NodePool nodePool;
+    private final Function<String, CompletableFuture<String>> fetchLeader;
+    private final BooleanSupplier answerDue;
+    private final Moves moves;
+
+    private String address = "";
+    private long lastMessageNanos;
+    /** When the silent node was asked for its status, if it has not answered this either. */
+    private @Nullable Long unansweredStatusNanos;
+
+    private Duration patience = MIN_PATIENCE;
+    private int probes;
+    private int nextNode;
+    private EventLoop.@Nullable Timer timer;
+
+    /**
+     * {@code fetchLeader} asks the node at an address for the address of the leader, empty if unknown.
+     * {@code answerDue} returns whether the session still waits for an answer.
+     */
+    SilentLeaderProbe(
+            EventLoop loop,
+            NodePool nodePool,
+            Function<String, CompletableFuture<String>> fetchLeader,
+            BooleanSupplier answerDue,
+            Moves moves) {
+        this.loop = loop;
+        this.nodePool = nodePool;
+        this.fetchLeader = fetchLeader;
+        this.answerDue = answerDue;
+        this.moves = moves;
+    }
+
+    /** Starts to watch the node at this address, which now owes an answer. */
+    void answerExpected(String silentAddress) {
+        address = silentAddress;
+        messageReceived();
+        if (timer == null) {
+            timer = loop.schedule(INTERVAL, this::check);
+        }
+    }
+
+    /** Records that the node sent something. */
+    void messageReceived() {
+        lastMessageNanos = loop.nanoTime();
+        unansweredStatusNanos = null;
+        probes = 0;
+    }
+
+    /** Records that the registry has executed a request of the session. */
+    void progressMade() {
+        patience = MIN_PATIENCE;
+    }
+
+    /** Stops the probe. */
+    void close() {
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+
+    private void check() {
+        timer = null;
+        if (!answerDue.getAsBoolean()) {
+            return;
+        }
+        Duration silence = Duration.ofNanos(loop.nanoTime() - lastMessageNanos);
+        Duration remaining = INTERVAL.minus(silence);
+        if (remaining.isNegative() || remaining.isZero()) {
+            probe();
+            remaining = nextInterval();
+        }
+        timer = loop.schedule(remaining, this::check);
+    }
+
+    private Duration nextInterval() {
+        int doublings = Math.max(0, probes - FAST_PROBES);
+        Duration interval = INTERVAL.multipliedBy(1L << Math.min(doublings, Short.SIZE));
+        return interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL;
+    }
+
+    private void probe() {
+        probes++;
+        String silent = address;
+        long since = lastMessageNanos;
+        List<String> others = nodePool.addresses().stream()
+                .filter(node -> !node.equals(silent))
+                .toList();
+        if (others.isEmpty()) {
+            return;
+        }
+        askSilentNode();
+        // Decided before the other node is asked. If this process was suspended, the silent node may have answered,
+        // too.
+        boolean silentTooLong = isOverdue(since);
+        boolean unreachable = unansweredStatusNanos != null && isOverdue(unansweredStatusNanos);
+        nextNode = (nextNode + 1) % others.size();
+        String other = others.get(nextNode);
+        Futures.whenDone(
+                fetchLeader.apply(other),
+                (leader, failure) -> loop.execute(() -> {
+                    boolean stillSilent =
+                            silent.equals(address) && since == lastMessageNanos && answerDue.getAsBoolean();
+                    if (stillSilent && leader != null && !leader.isEmpty()) {
+                        boolean broken =
+                                leader.equals(silent) ? unreachable && unansweredStatusNanos != null : silentTooLong;
+                        leaderNamed(leader, other, broken);
+                    }
+                }));
+    }
+
+    /** {@code broken} is whether to leave the silent node although there is no new leader. */
+    private void leaderNamed(String leader, String namedBy, boolean broken) {
+        if (!leader.equals(address) && !leader.equals(nodePool.reportedLeader())) {
+            moves.toLeader(leader);
+        } else if (broken) {
+            Duration doubled = patience.multipliedBy(2);
+            patience = doubled.compareTo(MAX_PATIENCE) < 0 ? doubled : MAX_PATIENCE;
+            moves.toForwardingNode(namedBy);
+        }
+    }
+
+    private boolean isOverdue(long sinceNanos) {
+        return loop.nanoTime() - sinceNanos >= patience.toNanos();
+    }
+
+    /** Asks for its status, unless the answer to the previous request is still missing. */
+    private void askSilentNode() {
+        if (unansweredStatusNanos != null) {
+            return;
+        }
+        Long asked = loop.nanoTime();
+        unansweredStatusNanos = asked;
+        Futures.whenDone(
+                fetchLeader.apply(address),
+                (leader, failure) -> loop.execute(() -> {
+                    if (leader != null && asked.equals(unansweredStatusNanos)) {
+                        unansweredStatusNanos = null;
+                    }
+                }));
+    }
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.view;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.muster.client.Position;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceSnapshot;
+import dev.muster.client.internal.mapping.InstanceMapper;
+import dev.muster.files.DurableFile;
+import dev.muster.v1.Header;
+import dev.muster.v1.WatchSnapshot;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the last known instance list of each service in a file.
+ *
+ * <p>A file contains a magic number, the CRC-32C of the rest, the time at which the list was last confirmed, and the
+ * list in the format in which a node sends it. Files are replaced atomically. A damaged file, or one of another
+ * service, counts as missing. Disk access runs on the given executor, and errors are logged, never thrown to a caller.
+ * Thread-safe.
+ */
+public final class DiskCache {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskCache.class);
+    private static final long MAGIC = 0x4d5354_4c495354_01L;
+    private static final String SUFFIX = ".list";
+    private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
+    /** The limit of common file systems. */
+    private static final int MAX_FILE_NAME = 255;
+
+    /** Stands for an unknown time of confirmation. */
+    static final long UNKNOWN_TIME = 0;
+
+    private static final FileAttribute<?> OWNERS_FOLDER =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+    private final Path folder;
+    private final Executor executor;
+
+    /**
+     * A list, and when it was last known to equal the registry's list, in milliseconds since 1970 or
+     * {@link #UNKNOWN_TIME}. Immutable.
+     */
+    record CachedList(ServiceSnapshot list, long confirmedAtMillis) {}
+
+    /** Uses the given folder, which is created on the first write. {@code executor} runs the disk access. */
+    public DiskCache(Path folder, Executor executor) {
+        this.folder = folder;
+        this.executor = executor;
+    }
+
+    /** Reads the list of a service; empty if there is no valid file. */
+    CompletableFuture<Optional<CachedList>> read(String namespace, String service) {
+        return CompletableFuture.supplyAsync(() -> readFile(namespace, service), executor);
+    }
+
+    /** Replaces the stored list of a service. */
+    void write(CachedList cached) {
+        executor.execute(() -> writeFile(cached));
+    }
+
+    private Optional<CachedList> readFile(String namespace, String service) {
+        Path path = path(namespace, service);
+        if (!Files.exists(path)) {
+            return Optional.empty();
+        }
+        try {
+            CachedList cached = decode(namespace, service, ByteBuffer.wrap(Files.readAllBytes(path)));
+            return Optional.of(cached);
+        } catch (IOException e) {
+            LOG.warn("the stored list of {} is ignored: {}: {}", service, path, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private void writeFile(CachedList cached) {
+        try {
+            Files.createDirectories(folder, OWNERS_FOLDER);
+            Path file = path(cached.list.namespace(), cached.list.service());
+            DurableFile.replaceShared(file, encode(cached), DurableFile.OWNER_ONLY);
+        } catch (IOException e) {
+            LOG.warn("the list of {} could not be stored on disk: {}", cached.list.service(), e.toString());
+        }
+    }
+
+    /** Returns a path inside the folder for any namespace and service. */
+    private Path path(String namespace, String service) {
+        // Service names are case-insensitive, as in the registry.
+        String name = encodeFileName(namespace) + "@" + encodeFileName(service.toLowerCase(Locale.ROOT));
+        boolean fits = name.length() + SUFFIX.length() <= MAX_FILE_NAME;
+        return folder.resolve((fits ? name : UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))) + SUFFIX);
+    }
+
+    /** Escapes characters that could lead out of the folder. */
+    private static String encodeFileName(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8);
+    }
+
+    private static byte[] encode(CachedList cached) {
+        Position position = cached.list.position();
+        WatchSnapshot.Builder snapshot = WatchSnapshot.newBuilder()
+                .setHeader(Header.newBuilder()
+                        .setEpochId(position.epochId())
+                        .setEpochOrdinal(position.epochOrdinal())
+                        .setRevision(position.revision()));
+        cached.list.all().forEach(instance -> snapshot.addInstances(InstanceMapper.listedInstance(instance)));
+        byte[] list = snapshot.build().toByteArray();
+        ByteBuffer body = ByteBuffer.allocate(Long.BYTES + list.length)
+                .putLong(cached.confirmedAtMillis)
+                .put(list)
+                .flip();
+        return ByteBuffer.allocate(HEADER_BYTES + body.remaining())
+                .putLong(MAGIC)
+                .putInt(checksum(body.duplicate()))
+                .put(body)
+                .array();
+    }
+
+    private static CachedList decode(String namespace, String service, ByteBuffer file) throws IOException {
+        if (file.remaining() < HEADER_BYTES + Long.BYTES || file.getLong() != MAGIC) {
+            throw new IOException("not a list of this version");
+        }
+        if (file.getInt() != checksum(file.duplicate())) {
+            throw new IOException("damaged");
+        }
+        long confirmedAt = file.getLong();
+        WatchSnapshot snapshot = parse(file);
+        List<ServiceInstance> all = InstanceMapper.instances(snapshot.getInstancesList());
+        boolean sameService = all.stream()
+                .allMatch(each ->
+                        each.namespace().equals(namespace) && each.service().equalsIgnoreCase(service));
+        if (!sameService) {
+            throw new IOException("the list of another service");
+        }
+        Header header = snapshot.getHeader();
+        Position position = new Position(header.getEpochId(), header.getEpochOrdinal(), header.getRevision());
+        return new CachedList(LiveView.snapshot(namespace, service, position, all), confirmedAt);
+    }
+
+    private static WatchSnapshot parse(ByteBuffer list) throws IOException {
+        try {
+            return WatchSnapshot.parseFrom(list);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IOException("not a list", e);
+        }
+    }
+
+    private static int checksum(ByteBuffer bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        return (int) crc.getValue();
+    }
+}

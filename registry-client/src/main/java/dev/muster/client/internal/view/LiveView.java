@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.view;
+
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.Position;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceSnapshot;
+import dev.muster.client.ServiceView;
+import dev.muster.client.Subscription;
+import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.loop.Listeners;
+import dev.muster.v1.Header;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The public side of a {@link ServiceListCopy}: an immutable list that the event loop replaces when it changes, and the
+ * time at which it was last confirmed. Reading is thread-safe, the rest is confined to the event loop.
+ *
+ * <p>With a {@link DiskCache} the view also stores its list on disk: the first list immediately, later ones at most
+ * once a second, and the last one when the view or the client is closed. It reads the stored list if no node sends one.
+ * The underlying copy is not affected by that, so the first list from a node replaces the stored one.
+ */
+public final class LiveView implements ServiceView {
+    /** The minimum time between two writes of a changing list. */
+    static final Duration WRITE_INTERVAL = Duration.ofSeconds(1);
+    /** After this time an unchanged list is written again, to store its newer time of confirmation. */
+    static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LiveView.class);
+    private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+
+    private final String namespace;
+    private final String service;
+    private final Duration timeout;
+    private final EventLoop loop;
+    private final BlockingCalls blocking;
+    private final Consumer<LiveView> onClose;
+    private final ServiceListCopy copy = new ServiceListCopy();
+    private final Listeners<ServiceSnapshot> listeners;
+    private final @Nullable DiskCache cache;
+    private final CompletableFuture<ServiceView> ready = new CompletableFuture<>();
+
+    private volatile @Nullable ServiceSnapshot current;
+    private volatile @Nullable Confirmation confirmation;
+    /** Why no list has arrived yet; empty if unknown. */
+    private volatile @Nullable MusterException problem;
+
+    private boolean diskRead;
+    private boolean writeScheduled;
+    private long lastWriteNanos;
+    /** Whether the last write contained the time of confirmation. */
+    private boolean lastWriteHadAge;
+
+    /** States that the list was complete up to a revision at a time of the loop's clock. */
+    private record Confirmation(long revision, boolean ageKnown, long nanos) {}
+
+    public LiveView(
+            String namespace,
+            String service,
+            Duration timeout,
+            EventLoop loop,
+            BlockingCalls blocking,
+            Executor callbacks,
+            @Nullable DiskCache cache,
+            Consumer<LiveView> onClose) {
+        this.namespace = namespace;
+        this.service = service;
+        this.timeout = timeout;
+        this.loop = loop;
+        this.blocking = blocking;
+        this.onClose = onClose;
+        this.listeners = new Listeners<>(loop, callbacks);
+        this.cache = cache;
+        this.lastWriteNanos = loop.nanoTime() - REFRESH_INTERVAL.toNanos();
+    }
+
+    @Override
+    public String namespace() {
+        return namespace;
+    }
+
+    @Override
+    public String service() {
+        return service;
+    }
+
+    @Override
+    public ServiceSnapshot snapshot() {
+        ServiceSnapshot now = current;
+        return now == null ? awaitFirstSnapshot() : now;
+    }
+
+    @Override
+    public Optional<ServiceSnapshot> current() {
+        return Optional.ofNullable(current);
+    }
+
+    @Override
+    public long revision() {
+        Confirmation known = confirmation;
+        return known == null ? 0 : known.revision;
+    }
+
+    @Override
+    public Duration age() {
+        Confirmation known = confirmation;
+        return known == null || !known.ageKnown
+                ? FOREVER
+                : Duration.ofNanos(Math.max(0, loop.nanoTime() - known.nanos));
+    }
+
+    @Override
+    public boolean isFromDisk() {
+        ServiceSnapshot now = current;
+        return now != null && now.fromDisk();
+    }
+
+    @Override
+    public Optional<MusterException> problem() {
+        return Optional.ofNullable(problem);
+    }
+
+    @Override
+    public CompletableFuture<ServiceView> ready() {
+        return ready.copy();
+    }
+
+    @Override
+    public Subscription onChange(Consumer<ServiceSnapshot> listener) {
+        return listeners.add(listener, () -> current);
+    }
+
+    @Override
+    public void close() {
+        onClose.accept(this);
+    }
+
+    // ---- event loop -------------------------------------------------------------------------------------------------
+
+    public ServiceListCopy copy() {
+        return copy;
+    }
+
+    /** Publishes the effect of a frame that the copy has processed. */
+    void frameApplied(ServiceListCopy.FrameResult result, Header header) {
+        problem = null;
+        if (result == ServiceListCopy.FrameResult.CHANGED) {
+            ServiceSnapshot next = newSnapshot();
+            current = next;
+            updateConfirmation(header);
+            scheduleWrite(WRITE_INTERVAL);
+            listeners.publish(next);
+            ready.complete(this);
+        } else {
+            updateConfirmation(header);
+            scheduleWrite(lastWriteHadAge || age().equals(FOREVER) ? REFRESH_INTERVAL : Duration.ZERO);
+        }
+    }
+
+    /** Sets the reason why no frames arrive; null if there is none. */
+    void setProblem(@Nullable MusterException current) {
+        problem = current;
+    }
+
+    /** Reads the last known list from disk, because no node has sent one. */
+    void loadFromDisk() {
+        if (cache == null || diskRead || current != null) {
+            return;
+        }
+        diskRead = true;
+        Futures.whenDone(
+                cache.read(namespace, service),
+                (cached, failure) -> loop.execute(() -> {
+                    if (cached != null && cached.isPresent() && current == null) {
+                        showCachedList(cached.get());
+                    }
+                }));
+    }
+
+    private void showCachedList(DiskCache.CachedList cached) {
+        boolean ageKnown = cached.confirmedAtMillis() != DiskCache.UNKNOWN_TIME;
+        long ageMillis = ageKnown ? Math.max(0, loop.epochMillis() - cached.confirmedAtMillis()) : 0;
+        LOG.warn(
+                "no node sends the list of {}; using the stored list until one does (age: {})",
+                service,
+                ageKnown ? ageMillis + " ms" : "unknown");
+        confirmation = new Confirmation(
+                cached.list().position().revision(),
+                ageKnown,
+                loop.nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMillis));
+        ServiceSnapshot list = cached.list();
+        ServiceSnapshot stored = new ServiceSnapshot(
+                list.namespace(), list.service(), list.position(), list.all(), list.serving(), true);
+        current = stored;
+        listeners.publish(stored);
+        ready.complete(this);
+    }
+
+    /**
+     * Writes the list if the last write is older than {@code pause}. A changing list is otherwise written when that
+     * time has passed; the latest of several changes is then written.
+     */
+    private void scheduleWrite(Duration pause) {
+        if (cache == null || writeScheduled) {
+            return;
+        }
+        long remaining = pause.toNanos() - (loop.nanoTime() - lastWriteNanos);
+        if (remaining <= 0) {
+            write(cache);
+        } else if (pause.equals(WRITE_INTERVAL)) {
+            writeScheduled = true;
+            loop.schedule(Duration.ofNanos(remaining), () -> write(cache));
+        }
+    }
+
+    private void write(DiskCache to) {
+        writeScheduled = false;
+        lastWriteNanos = loop.nanoTime();
+        ServiceSnapshot list = current;
+        if (list != null && !list.fromDisk()) {
+            Duration age = age();
+            lastWriteHadAge = !age.equals(FOREVER);
+            to.write(new DiskCache.CachedList(
+                    list, lastWriteHadAge ? loop.epochMillis() - age.toMillis() : DiskCache.UNKNOWN_TIME));
+        }
+    }
+
+    /** Writes the latest list if it is newer than the last write. Called when no more frames will arrive. */
+    void writeFinalList() {
+        if (cache != null && (writeScheduled || loop.nanoTime() - lastWriteNanos >= WRITE_INTERVAL.toNanos())) {
+            write(cache);
+        }
+    }
+
+    /** Fails the wait for the first list, because no frames will arrive. */
+    void fail(MusterException error) {
+        problem = error;
+        ready.completeExceptionally(error);
+    }
+
+    private ServiceSnapshot newSnapshot() {
+        Position position = new Position(copy.epochId(), copy.epochOrdinal(), copy.revision());
+        return snapshot(namespace, service, position, copy.instances());
+    }
+
+    /** Creates a snapshot for the application. */
+    static ServiceSnapshot snapshot(String namespace, String service, Position position, List<ServiceInstance> all) {
+        List<ServiceInstance> serving = all.stream()
+                .filter(instance -> instance.status() == InstanceStatus.UP)
+                .toList();
+        return new ServiceSnapshot(namespace, service, position, all, serving);
+    }
+
+    /**
+     * Updates the age. A frame contains the age of the node's own state. A frame that is older than the copy still
+     * confirms the list as of that time.
+     */
+    private void updateConfirmation(Header header) {
+        Confirmation before = confirmation;
+        boolean ageKnown = header.getAgeMillis() >= 0;
+        long nanos = loop.nanoTime() - TimeUnit.MILLISECONDS.toNanos(header.getAgeMillis());
+        if (before != null && before.ageKnown && (!ageKnown || before.nanos - nanos > 0)) {
+            ageKnown = true;
+            nanos = before.nanos;
+        }
+        confirmation = new Confirmation(copy.revision(), ageKnown, nanos);
+    }
+
+    private ServiceSnapshot awaitFirstSnapshot() {
+        CompletableFuture<ServiceView> first = ready.copy();
+        EventLoop.Timer timer = loop.schedule(
+                timeout,
+                () -> first.completeExceptionally(new MusterException(
+                        Reason.UNAVAILABLE,
+                        Fate.NOT_APPLIED,
+                        "no list of " + service + " within " + timeout.toMillis() + " ms"
+                                + problem()
+                                        .map(known -> " (" + known.detail() + ")")
+                                        .orElse(""))));
+        try {
+            blocking.awaitRead(first);
+        } finally {
+            timer.cancel();
+        }
+        return snapshot();
+    }
+}

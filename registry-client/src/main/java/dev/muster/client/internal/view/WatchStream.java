@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.view;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.internal.connection.ConnectionMonitor;
+import dev.muster.client.internal.connection.HomeCluster;
+import dev.muster.client.internal.connection.NodePool;
+import dev.muster.client.internal.connection.NodeStream;
+import dev.muster.client.internal.loop.Backoff;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.client.internal.view.ServiceListCopy.FrameResult;
+import dev.muster.v1.Error;
+import dev.muster.v1.Header;
+import dev.muster.v1.Reason;
+import dev.muster.v1.Subscribe;
+import dev.muster.v1.Unsubscribe;
+import dev.muster.v1.WatchDelta;
+import dev.muster.v1.WatchError;
+import dev.muster.v1.WatchGrpc;
+import dev.muster.v1.WatchHello;
+import dev.muster.v1.WatchHelloReply;
+import dev.muster.v1.WatchRequest;
+import dev.muster.v1.WatchResponse;
+import dev.muster.v1.WatchSnapshot;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The stream that updates all views of a client, from any one node. Confined to the event loop.
+ *
+ * <p><b>Failover.</b> When a stream ends or becomes silent, the client opens the next one at another node. Each view
+ * resumes there with its token, which is valid at every node of the cluster, and keeps its list in the meantime. When
+ * the client leaves its {@link HomeCluster}, all views start with a complete list.
+ *
+ * <p><b>Progress frames.</b> A progress frame concerns the subscriptions that the node knew when it sent the frame. A
+ * view applies it only after its own first frame of this stream, because earlier changes for the view may still be on
+ * their way.
+ *
+ * <p><b>Flow control.</b> The client requests the next frame when it has processed the previous one. A slow client
+ * therefore receives fewer and larger deltas instead of a growing queue.
+ */
+public final class WatchStream {
+    /** Three progress frames are missing. The stream is then considered dead, even if its connection is still open. */
+    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(9);
+    /** Covers the connection and the first frame. */
+    static final Duration HELLO_TIMEOUT = Duration.ofSeconds(3);
+
+    /**
+     * The pause before a view is requested again that the node refused for lack of capacity. Many views may be in this
+     * state.
+     */
+    static final Duration RESUBSCRIBE_PAUSE = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(WatchStream.class);
+
+    private final EventLoop loop;
+    private final NodePool nodePool;
+    private final HomeCluster cluster;
+    private final ConnectionMonitor monitor;
+    private final String clientName;
+    private final Backoff backoff;
+    private final Set<LiveView> views = new LinkedHashSet<>();
+
+    private @Nullable Stream stream;
+    private EventLoop.@Nullable Timer retryTimer;
+    /** The number of consecutive streams that delivered nothing. */
+    private int failures;
+    /** Why the last of these streams ended; null after a success. */
+    private @Nullable MusterException problem;
+
+    private boolean closed;
+
+    public WatchStream(
+            EventLoop loop,
+            NodePool nodePool,
+            HomeCluster cluster,
+            ConnectionMonitor monitor,
+            String clientName,
+            Backoff backoff) {
+        this.loop = loop;
+        this.nodePool = nodePool;
+        this.cluster = cluster;
+        this.monitor = monitor;
+        this.clientName = clientName;
+        this.backoff = backoff;
+        cluster.addListener(reason -> restartViews());
+    }
+
+    /** Starts to update a view. */
+    public void add(LiveView view) {
+        if (closed) {
+            view.fail(ErrorMapper.clientClosed());
+        } else if (views.add(view)) {
+            view.setProblem(problem);
+            loop.schedule(HELLO_TIMEOUT, view::loadFromDisk);
+            if (allNodesFailed()) {
+                view.loadFromDisk();
+            }
+            if (stream != null) {
+                stream.subscribe(view);
+            } else if (retryTimer == null) {
+                connect();
+            }
+        }
+    }
+
+    /** Stops updating a view. */
+    public void remove(LiveView view) {
+        if (views.remove(view)) {
+            view.writeFinalList();
+            view.fail(new MusterException(MusterException.Reason.UNAVAILABLE, Fate.NOT_APPLIED, "the view was closed"));
+            if (stream != null) {
+                stream.unsubscribe(view);
+            }
+            if (views.isEmpty()) {
+                closeStream();
+            }
+        }
+    }
+
+    /** Makes all views write their latest lists to disk. */
+    public void writeFinalLists() {
+        views.forEach(LiveView::writeFinalList);
+    }
+
+    /** Removes all views and ends the stream. */
+    public void close() {
+        closed = true;
+        List.copyOf(views).forEach(this::remove);
+        closeStream();
+    }
+
+    private void closeStream() {
+        monitor.closed(ConnectionMonitor.Stream.VIEWS);
+        if (retryTimer != null) {
+            retryTimer.cancel();
+            retryTimer = null;
+        }
+        if (stream != null) {
+            stream.node.cancel();
+            stream = null;
+        }
+    }
+
+    private void connect() {
+        retryTimer = null;
+        Stream next = new Stream();
+        stream = next;
+        next.open();
+    }
+
+    private void streamEnded(NodeStream<WatchRequest, WatchResponse> from, CallFailure failure) {
+        LOG.debug("the watch stream to {} ended: {}", from.address(), failure.error());
+        stream = null;
+        if (failure.answered()) {
+            nodePool.requestRefused(from.address());
+        } else {
+            nodePool.connectionFailed(from.address(), failure);
+        }
+        failures++;
+        problem = failure.exception(from.address());
+        views.forEach(view -> view.setProblem(problem));
+        monitor.failed(ConnectionMonitor.Stream.VIEWS, from.address(), failure);
+        if (allNodesFailed()) {
+            views.forEach(LiveView::loadFromDisk);
+        }
+        retryTimer = loop.schedule(backoff.next(), this::connect);
+        cluster.failed(from.address(), failure);
+    }
+
+    /** Returns whether every node was tried since the last success. */
+    private boolean allNodesFailed() {
+        return failures >= nodePool.addresses().size();
+    }
+
+    private void restartViews() {
+        views.forEach(view -> view.copy().acceptAnyHistory());
+        if (stream != null) {
+            stream.node.cancel();
+            connect();
+        }
+    }
+
+    private void resetFailures() {
+        backoff.reset();
+        failures = 0;
+        problem = null;
+    }
+
+    /** One stream to one node, with its subscriptions. */
+    private final class Stream {
+        private final NodeStream<WatchRequest, WatchResponse> node =
+                new NodeStream<>(loop, nodePool.readAddress(), this::frameReceived, WatchStream.this::streamEnded);
+        private final Map<Long, LiveView> viewsByWatchId = new HashMap<>();
+        private final Map<LiveView, Long> watchIds = new LinkedHashMap<>();
+        private final Set<LiveView> startedViews = new LinkedHashSet<>();
+        private long nextWatch = 1;
+
+        void open() {
+            node.open(observer ->
+                    WatchGrpc.newStub(nodePool.channel(node.address())).open(observer));
+            send(WatchRequest.newBuilder()
+                    .setHello(WatchHello.newBuilder().setClientName(clientName).setClusterId(cluster.id())));
+            views.forEach(this::subscribe);
+            node.expectFrameWithin(HELLO_TIMEOUT);
+        }
+
+        void subscribe(LiveView view) {
+            long watch = nextWatch++;
+            viewsByWatchId.put(watch, view);
+            watchIds.put(view, watch);
+            startedViews.remove(view);
+            send(WatchRequest.newBuilder()
+                    .setSubscribe(Subscribe.newBuilder()
+                            .setWatch(watch)
+                            .setNamespace(view.namespace())
+                            .setService(view.service())
+                            .setResumeToken(view.copy().token())));
+        }
+
+        void unsubscribe(LiveView view) {
+            Long watch = watchIds.remove(view);
+            startedViews.remove(view);
+            if (watch != null) {
+                viewsByWatchId.remove(watch);
+                send(WatchRequest.newBuilder()
+                        .setUnsubscribe(Unsubscribe.newBuilder().setWatch(watch)));
+            }
+        }
+
+        private void send(WatchRequest.Builder request) {
+            node.send(request.build());
+        }
+
+        private void frameReceived(NodeStream<WatchRequest, WatchResponse> from, WatchResponse response) {
+            switch (response.getResponseCase()) {
+                case HELLO -> helloReceived(response.getHello());
+                case SNAPSHOT -> snapshot(response.getSnapshot());
+                case DELTA -> delta(response.getDelta());
+                case PROGRESS -> progress(response.getProgress().getHeader());
+                case ERROR -> subscriptionRefused(response.getError());
+                case RESPONSE_NOT_SET -> LOG.debug("{} sent a frame of an unknown type", from.address());
+            }
+            from.expectFrameWithin(SILENCE_TIMEOUT);
+            from.requestNext();
+        }
+
+        private void fail(Error error) {
+            node.fail(new CallFailure(error, true, true));
+        }
+
+        private void helloReceived(WatchHelloReply hello) {
+            cluster.greeted(node.address(), hello.getClusterId(), hello.getHeader())
+                    .ifPresentOrElse(this::fail, () -> monitor.works(ConnectionMonitor.Stream.VIEWS, node.address()));
+        }
+
+        private void snapshot(WatchSnapshot snapshot) {
+            LiveView view = viewsByWatchId.get(snapshot.getWatch());
+            if (view != null) {
+                frameApplied(view, view.copy().snapshot(snapshot), snapshot.getHeader());
+            }
+        }
+
+        private void delta(WatchDelta delta) {
+            LiveView view = viewsByWatchId.get(delta.getWatch());
+            if (view != null) {
+                frameApplied(view, view.copy().delta(delta), delta.getHeader());
+            }
+        }
+
+        private void progress(Header header) {
+            for (LiveView view : startedViews) {
+                frameApplied(view, view.copy().progress(header), header);
+            }
+        }
+
+        private void frameApplied(LiveView view, FrameResult result, Header header) {
+            resetFailures();
+            if (result == FrameResult.GAP) {
+                unsubscribe(view);
+                view.copy().clearToken();
+                subscribe(view);
+                return;
+            }
+            startedViews.add(view);
+            if (result == FrameResult.STALE) {
+                LOG.debug("{} sent an outdated frame for the view of {}", node.address(), view.service());
+            } else {
+                view.frameApplied(result, header);
+            }
+        }
+
+        private void subscriptionRefused(WatchError refusal) {
+            LiveView view = viewsByWatchId.get(refusal.getWatch());
+            Error error = refusal.getError();
+            if (view == null || ErrorMapper.isTransient(error.getReason())) {
+                // The node cannot serve this view now, and probably not the others either. Another node resumes all of
+                // them.
+                fail(error);
+                return;
+            }
+            watchIds.remove(view);
+            viewsByWatchId.remove(refusal.getWatch());
+            startedViews.remove(view);
+            if (error.getReason() == Reason.REASON_INVALID || error.getReason() == Reason.REASON_UNSUPPORTED) {
+                views.remove(view);
+                view.fail(ErrorMapper.exception(error));
+            } else {
+                MusterException denied = ErrorMapper.exception(error);
+                if (view.problem()
+                        .filter(known -> known.reason() == denied.reason())
+                        .isEmpty()) {
+                    LOG.warn(
+                            "{} refused the view of {}; retrying: {}",
+                            node.address(),
+                            view.service(),
+                            error.getMessage());
+                }
+                view.setProblem(denied);
+                loop.schedule(RESUBSCRIBE_PAUSE, () -> resubscribe(view));
+            }
+        }
+
+        private void resubscribe(LiveView view) {
+            if (node.isOpen() && views.contains(view) && !watchIds.containsKey(view)) {
+                subscribe(view);
+            }
+        }
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.loop;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+final class BlockingCallsTest {
+    private final ManualEventLoop loop = new ManualEventLoop();
+
+    @Test
+    void aMissingAnswerCanBeTheFaultOfTheMachineOrOfTheProgram() {
+        CompletableFuture<Void> unanswered = new CompletableFuture<>() {
+            @Override
+            public Void get(long timeout, TimeUnit unit) throws TimeoutException {
+                loop.advance(Duration.ofNanos(unit.toNanos(timeout)));
+                throw new TimeoutException();
+            }
+        };
+
+        assertThatThrownBy(() -> new BlockingCalls(loop, Duration.ofSeconds(4)).awaitRead(unanswered))
+                .hasMessageContainingAll("within 5000 ms", "free processor time", "neither block nor take long");
+    }
+}
