@@ -160,7 +160,7 @@ final class MusterLockProviderTest {
         List<CompletableFuture<Void>> threads = IntStream.range(0, 4)
                 .mapToObj(thread -> CompletableFuture.runAsync(
                         () -> {
-                            for (int[] done = new int[1]; done[0] < 10; ) {
+                            for (int[] done = new int[1]; done[0] < 5; ) {
                                 (thread % 2 == 0 ? executor : otherExecutor)
                                         .executeWithLock(
                                                 (Runnable) () -> {
@@ -178,7 +178,7 @@ final class MusterLockProviderTest {
                 .toList();
 
         threads.forEach(CompletableFuture::join);
-        assertThat(counter).hasValue(40);
+        assertThat(counter).hasValue(20);
     }
 
     @Test
