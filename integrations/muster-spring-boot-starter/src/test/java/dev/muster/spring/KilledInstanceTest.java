@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.spring;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +33,6 @@ import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.http.ResponseEntity;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
@@ -43,8 +46,6 @@ final class KilledInstanceTest {
     private static final Duration LONG_LEASE = Duration.ofMinutes(1);
 
     private static final Duration MAX_START = Duration.ofMinutes(1);
-
-    private static final String NAME_HEADER = "Instance";
 
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();
@@ -71,20 +72,38 @@ final class KilledInstanceTest {
     /** A process that answers with its name. The arguments are the registry, the name and the time of its lease. */
     static final class Instance {
         public static void main(String[] arguments) throws IOException {
-            HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-            server.createContext("/", exchange -> {
-                // Without a body the answer is one write. No client retries a call whose answer has begun.
-                exchange.getResponseHeaders().set(NAME_HEADER, arguments[1]);
-                exchange.sendResponseHeaders(200, -1);
-                exchange.close();
-            });
-            server.start();
+            ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
             MusterClient.builder()
                     .endpoints(arguments[0])
                     .sessionTtl(Duration.parse(arguments[2]))
                     .connect()
                     .announce(ServiceInstance.of("orders", arguments[1])
-                            .endpoint("http", "127.0.0.1", server.getAddress().getPort()));
+                            .endpoint("http", "127.0.0.1", server.getLocalPort()));
+            while (true) {
+                Socket connection = server.accept();
+                new Thread(() -> answer(connection, arguments[1])).start();
+            }
+        }
+
+        /**
+         * Sends head and body with one write, so that no kill comes between them. No client retries a call whose answer has
+         * begun.
+         */
+        private static void answer(Socket connection, String name) {
+            byte[] answer = ("HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: " + name.length()
+                            + "\r\n\r\n" + name)
+                    .getBytes(US_ASCII);
+            try (connection;
+                    BufferedReader requests =
+                            new BufferedReader(new InputStreamReader(connection.getInputStream(), US_ASCII))) {
+                for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+                    if (line.isEmpty()) {
+                        connection.getOutputStream().write(answer);
+                    }
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 
@@ -108,12 +127,12 @@ final class KilledInstanceTest {
                     .build();
             Set<String> answers = ConcurrentHashMap.newKeySet();
             List<Future<?>> calls = List.of(
-                    callers.submit(() -> call(answers, () -> blocking.getForEntity("http://orders/", String.class))),
+                    callers.submit(() -> call(answers, () -> blocking.getForObject("http://orders/", String.class))),
                     callers.submit(() -> call(
                             answers,
                             () -> reactive.get()
                                     .retrieve()
-                                    .toEntity(String.class)
+                                    .bodyToMono(String.class)
                                     .block())));
             await().until(() -> answers.contains("o1") && answers.contains("o2"));
 
@@ -121,6 +140,7 @@ final class KilledInstanceTest {
             muster.await("orders", 1);
             // They end only when a call fails.
             assertThat(calls).noneMatch(Future::isDone);
+            assertThat(answers).containsOnly("o1", "o2");
         } finally {
             callers.shutdownNow();
             killed.destroyForcibly();
@@ -128,9 +148,9 @@ final class KilledInstanceTest {
         }
     }
 
-    private static void call(Set<String> answers, Supplier<ResponseEntity<String>> request) {
+    private static void call(Set<String> answers, Supplier<String> request) {
         while (!Thread.currentThread().isInterrupted()) {
-            answers.add(request.get().getHeaders().getFirst(NAME_HEADER));
+            answers.add(request.get());
         }
     }
 
