@@ -33,7 +33,7 @@ final class Applications implements AfterEachCallback {
                 "server.port", "0",
                 "spring.application.name", name,
                 "muster.endpoints", registry.endpoint(),
-                "muster.discovery.drain", "500ms",
+                "muster.discovery.drain", "0s",
                 "spring.cloud.gateway.server.webflux.enabled", "false",
                 "spring.main.banner-mode", "off"));
         ConfigurableApplicationContext application = builder.run(arguments);

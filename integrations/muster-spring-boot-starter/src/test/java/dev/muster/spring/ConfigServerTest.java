@@ -12,6 +12,7 @@ import dev.muster.junit.MusterExtension;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -23,6 +24,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Runs an application whose configuration comes from a server that it finds in the registry. */
+@Tag("long")
 final class ConfigServerTest {
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();

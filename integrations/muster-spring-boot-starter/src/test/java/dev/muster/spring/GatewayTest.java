@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.SpringApplication;
@@ -18,6 +19,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestTemplate;
 
 /** Runs Spring Cloud Gateway in front of a service. */
+@Tag("long")
 final class GatewayTest {
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();

@@ -16,17 +16,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.web.client.RestTemplate;
 
 /** Checks that the health of an application shows its registration, and decides whether callers find it. */
@@ -39,7 +40,7 @@ final class HealthTest {
     final Applications applications = new Applications(muster);
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @Import(NamedAutoConfigurations.class)
     static class Application {}
 
     @Test
@@ -102,6 +103,7 @@ final class HealthTest {
         muster.await("orders", 1);
     }
 
+    @Tag("timed")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anOutageIsVisibleAndLeavesTheApplicationHealthy(boolean listsServices) {
@@ -122,10 +124,9 @@ final class HealthTest {
                         () -> assertThat(health(application)).contains("\"muster\":", "\"problem\":\"UNAVAILABLE"));
 
         muster.restart();
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(health(application))
-                        .contains("\"registration\":\"REGISTERED\"")
-                        .doesNotContain("\"problem\""));
+        await().untilAsserted(() -> assertThat(health(application))
+                .contains("\"registration\":\"REGISTERED\"")
+                .doesNotContain("\"problem\""));
     }
 
     @Test

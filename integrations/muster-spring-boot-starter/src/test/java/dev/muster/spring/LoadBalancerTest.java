@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.client.loadbalancer.DefaultRequestContext;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
@@ -30,6 +30,7 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -43,7 +44,7 @@ final class LoadBalancerTest {
     final Applications applications = new Applications(muster);
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @Import(NamedAutoConfigurations.class)
     static class Application {
         @Bean
         @LoadBalanced
@@ -54,7 +55,7 @@ final class LoadBalancerTest {
 
     /** The client for health checks is not balanced itself. */
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @Import(NamedAutoConfigurations.class)
     static class ApplicationWithHealthChecks {
         @Bean
         WebClient.Builder webClient() {
@@ -64,7 +65,7 @@ final class LoadBalancerTest {
 
     /** Spring Cloud reads default configurations in any order. In this one, the starter does not see the other chain. */
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @Import(NamedAutoConfigurations.class)
     @LoadBalancerClients(defaultConfiguration = {LoadBalancerConfiguration.class, Hints.class})
     static class ApplicationWithHints {}
 
@@ -79,6 +80,7 @@ final class LoadBalancerTest {
         }
     }
 
+    @Tag("long")
     @Test
     void hintsApplyInAChainOfTheApplication() {
         register(ServiceInstance.of("orders", "o1"), 1);
@@ -110,6 +112,7 @@ final class LoadBalancerTest {
         assertThat(calls(run(), 8)).containsExactlyInAnyOrderEntriesOf(Map.of("o1", 4L, "o2", 4L));
     }
 
+    @Tag("long")
     @Test
     void theSameInstanceIsPreferredIfTheApplicationSelectsThat() {
         register(ServiceInstance.of("orders", "o1"), 1);
@@ -127,6 +130,7 @@ final class LoadBalancerTest {
                 .containsOnlyKeys("o2");
     }
 
+    @Tag("long")
     @Test
     void anInstanceWhoseHealthCheckFailsIsLeftOut() throws IOException {
         ConfigurableApplicationContext application = applications.run(

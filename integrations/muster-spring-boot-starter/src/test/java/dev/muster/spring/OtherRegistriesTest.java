@@ -14,15 +14,16 @@ import dev.muster.junit.MusterExtension;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** Runs applications without WebFlux whose service {@code legacy} is in another registry, at port 81. */
 final class OtherRegistriesTest {
@@ -34,7 +35,7 @@ final class OtherRegistriesTest {
             new Applications(muster, new FilteredClassLoader("org.springframework.web.reactive"));
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @Import(NamedAutoConfigurations.class)
     static class Application {}
 
     @Test
@@ -48,6 +49,7 @@ final class OtherRegistriesTest {
         await().until(() -> chosenPort(application) == 82);
     }
 
+    @Tag("long")
     @Test
     void anOutageDoesNotHideOtherRegistries() {
         muster.client().register(ServiceInstance.of("legacy", "l1").endpoint("http", "127.0.0.1", 82));
@@ -60,6 +62,7 @@ final class OtherRegistriesTest {
         await().atMost(Duration.ofSeconds(20)).until(() -> chosenPort(application) == 82);
     }
 
+    @Tag("long")
     @Test
     void aMissingPermissionHidesNoOtherRegistryAndIsNoEmptyList() {
         AccessAdmin access = muster.client().access();

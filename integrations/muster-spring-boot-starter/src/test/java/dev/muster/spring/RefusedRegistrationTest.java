@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** Runs an application that the registry refuses at first. */
 final class RefusedRegistrationTest {
@@ -28,7 +28,7 @@ final class RefusedRegistrationTest {
     final Applications applications = new Applications(muster);
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @Import(NamedAutoConfigurations.class)
     static class Application {}
 
     @Test

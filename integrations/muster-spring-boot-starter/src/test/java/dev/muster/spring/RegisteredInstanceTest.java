@@ -9,31 +9,55 @@ import dev.muster.junit.MusterExtension;
 import dev.muster.spring.cloud.ApplicationInstance;
 import java.net.URI;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** Checks what the registry lists for an application. */
 final class RegisteredInstanceTest {
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();
 
+    /** For the tests that only read what an application has registered. */
+    private static ConfigurableApplicationContext shared;
+
     @RegisterExtension
     final Applications applications = new Applications(muster);
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @Import(NamedAutoConfigurations.class)
     static class Application {}
 
+    @BeforeAll
+    static void start() {
+        shared = new Applications(muster)
+                .run(
+                        Application.class,
+                        "shared",
+                        "--server.ssl.certificate=unused.pem",
+                        "--server.ssl.enabled=false",
+                        "--muster.discovery.hostname=2001:db8::1",
+                        "--muster.discovery.version=1.2.3");
+    }
+
+    @AfterAll
+    static void stop() {
+        shared.close();
+    }
+
+    @Tag("long")
     @Test
     void aServerWithAPemCertificateIsRegisteredWithHttps(@TempDir Path folder) throws Exception {
         Path certificate = folder.resolve("orders.pem");
@@ -41,34 +65,32 @@ final class RegisteredInstanceTest {
         PemCertificate.create(certificate, key);
 
         run("--server.ssl.certificate=" + certificate, "--server.ssl.certificate-private-key=" + key);
-        assertThat(registered().endpoint("http").protocol()).isEqualTo("https");
+        assertThat(registered("orders").endpoint("http").protocol()).isEqualTo("https");
     }
 
     @Test
     void aServerWhoseCertificateIsSwitchedOffIsRegisteredWithHttp() {
-        run("--server.ssl.certificate=unused.pem", "--server.ssl.enabled=false");
-        assertThat(registered().endpoint("http").protocol()).isEqualTo("http");
+        assertThat(registered("shared").endpoint("http").protocol()).isEqualTo("http");
     }
 
     @Test
     void anApplicationIsRegisteredAgainWhenItsContextStartsAgain() {
         ConfigurableApplicationContext application = run();
-        registered();
+        registered("orders");
 
         application.stop();
         muster.await("orders", 0);
         application.start();
-        assertThat(registered().endpoint("http").port()).isEqualTo(port(application));
+        assertThat(registered("orders").endpoint("http").port()).isEqualTo(port(application));
     }
 
     @Test
     void urisContainIpv6AddressesInBrackets() {
-        ConfigurableApplicationContext application = run("--muster.discovery.hostname=2001:db8::1");
-        registered();
-        URI expected = URI.create("http://[2001:db8::1]:" + port(application));
+        registered("shared");
+        URI expected = URI.create("http://[2001:db8::1]:" + port(shared));
 
-        assertThat(application.getBean(ApplicationInstance.class).getUri()).isEqualTo(expected);
-        assertThat(application.getBean(DiscoveryClient.class).getInstances("orders"))
+        assertThat(shared.getBean(ApplicationInstance.class).getUri()).isEqualTo(expected);
+        assertThat(shared.getBean(DiscoveryClient.class).getInstances("shared"))
                 .singleElement()
                 .satisfies(instance -> assertThat(instance.getUri()).isEqualTo(expected));
     }
@@ -76,10 +98,11 @@ final class RegisteredInstanceTest {
     @Test
     void theMetadataContainThePortOfTheManagementServer() {
         ConfigurableApplicationContext application = run("--management.server.port=0");
-        assertThat(registered().metadata())
+        assertThat(registered("orders").metadata())
                 .containsEntry("management.port", application.getEnvironment().getProperty("local.management.port"));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "--server.servlet.context-path=/shop, /shop/actuator",
@@ -88,7 +111,7 @@ final class RegisteredInstanceTest {
     })
     void theMetadataContainThePathOfActuator(String arguments, String path) {
         run(arguments.split(" ", -1));
-        assertThat(registered().metadata()).containsEntry("management.context-path", path);
+        assertThat(registered("orders").metadata()).containsEntry("management.context-path", path);
     }
 
     @Test
@@ -100,15 +123,14 @@ final class RegisteredInstanceTest {
 
     @Test
     void theVersionIsRegistered() {
-        run("--muster.discovery.version=1.2.3");
-        assertThat(registered().version()).isEqualTo("1.2.3");
+        assertThat(registered("shared").version()).isEqualTo("1.2.3");
     }
 
     private ConfigurableApplicationContext run(String... arguments) {
         return applications.run(Application.class, "orders", arguments);
     }
 
-    private static ServiceInstance registered() {
-        return muster.await("orders", 1).get(0);
+    private static ServiceInstance registered(String service) {
+        return muster.await(service, 1).get(0);
     }
 }

@@ -28,6 +28,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -58,8 +60,7 @@ final class SpringApplicationsTest {
     final Applications applications = new Applications(muster);
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
-    static class Application {
+    static class Beans {
         @Bean
         @LoadBalanced
         RestTemplate restTemplate() {
@@ -71,6 +72,16 @@ final class SpringApplicationsTest {
             return new Page(environment.getProperty("muster.discovery.instance-id", ""), muster);
         }
     }
+
+    @Configuration(proxyBeanMethods = false)
+    @Import({Beans.class, NamedAutoConfigurations.class})
+    static class Application {}
+
+    /** With all auto-configurations on the class path, as a real application has them. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    @Import(Beans.class)
+    static class WholeApplication {}
 
     @RestController
     record Page(String name, MusterClient muster) {
@@ -89,18 +100,19 @@ final class SpringApplicationsTest {
     void applicationsCallEachOtherByName() {
         run("Orders", "--muster.discovery.instance-id=o1", "--muster.zone=b");
         muster.await("orders", 1);
-        ConfigurableApplicationContext caller = run("shop", "--muster.zone=a");
+        ConfigurableApplicationContext caller = applications.run(WholeApplication.class, "shop", "--muster.zone=a");
         assertThat(names(caller, 4)).containsOnly("o1");
 
         run("orders", "--muster.discovery.instance-id=o2", "--muster.zone=a");
         await().untilAsserted(() -> assertThat(names(caller, 4)).as("near").containsOnly("o2"));
     }
 
+    @Tag("long")
     @Test
     void noCallFailsDuringARollingRestart() {
-        List<ConfigurableApplicationContext> old = List.of(run("orders"), run("orders"));
+        List<ConfigurableApplicationContext> old = List.of(runDraining("orders"), runDraining("orders"));
         muster.await("orders", 2);
-        ConfigurableApplicationContext caller = run("shop");
+        ConfigurableApplicationContext caller = runDraining("shop");
         Collection<InstanceStatus> statuses = new ConcurrentLinkedQueue<>();
         muster.client()
                 .view("orders")
@@ -112,7 +124,7 @@ final class SpringApplicationsTest {
             ScheduledFuture<?> calls =
                     requests.scheduleAtFixedRate(() -> names(caller, 1), 0, 5, TimeUnit.MILLISECONDS);
             old.forEach(application -> {
-                run("orders");
+                runDraining("orders");
                 application.close();
             });
             assertThat(calls.isDone()).isFalse();
@@ -124,6 +136,7 @@ final class SpringApplicationsTest {
         muster.await("orders", 2);
     }
 
+    @Tag("long")
     @Test
     void anApplicationThatStartsDuringAnOutageFindsTheOthers(@TempDir Path folder) {
         run("orders", "--muster.discovery.instance-id=o1");
@@ -236,6 +249,10 @@ final class SpringApplicationsTest {
 
     private ConfigurableApplicationContext run(String name, String... arguments) {
         return applications.run(Application.class, name, arguments);
+    }
+
+    private ConfigurableApplicationContext runDraining(String name) {
+        return applications.run(WholeApplication.class, name, "--muster.discovery.drain=500ms");
     }
 
     private static List<String> names(ConfigurableApplicationContext caller, int count) {

@@ -15,12 +15,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
@@ -32,6 +33,7 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestTemplate;
@@ -41,11 +43,14 @@ final class SpringCloudTest {
     @RegisterExtension
     static final MusterExtension muster = new MusterExtension();
 
+    /** For the tests that need no settings of their own. Only one of them changes its status. */
+    private static ConfigurableApplicationContext shared;
+
     @RegisterExtension
     final Applications applications = new Applications(muster);
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @Import(NamedAutoConfigurations.class)
     static class Application {
         final AtomicInteger registrations = new AtomicInteger();
         final AtomicInteger heartbeats = new AtomicInteger();
@@ -63,7 +68,7 @@ final class SpringCloudTest {
 
     /** The beans of the client for another registry. */
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @Import(NamedAutoConfigurations.class)
     static class ApplicationInTwoRegistries {
         @Bean
         OtherRegistration otherRegistration() {
@@ -111,6 +116,22 @@ final class SpringCloudTest {
         public void close() {}
     }
 
+    @BeforeAll
+    static void start() {
+        shared = new Applications(muster)
+                .run(
+                        Application.class,
+                        "shared",
+                        "--management.endpoints.web.exposure.include=*",
+                        "--spring.cloud.service-registry.auto-registration.fail-fast=true",
+                        "--spring.cloud.discovery.client.simple.instances.legacy[0].uri=http://127.0.0.1:81");
+    }
+
+    @AfterAll
+    static void stop() {
+        shared.close();
+    }
+
     @Test
     void anApplicationUsesAnotherRegistryAsWell() {
         ConfigurableApplicationContext application = applications.run(
@@ -124,13 +145,12 @@ final class SpringCloudTest {
 
     @Test
     void outOfServiceMeansDraining() {
-        ConfigurableApplicationContext application = run("--management.endpoints.web.exposure.include=*");
-        muster.await("orders", 1);
+        muster.await("shared", 1);
 
-        setStatus(application, "OUT_OF_SERVICE");
-        muster.await("orders", 0);
+        setStatus(shared, "OUT_OF_SERVICE");
+        muster.await("shared", 0);
         assertThat(muster.client()
-                        .lookup(LookupQuery.of("orders").withNotServing())
+                        .lookup(LookupQuery.of("shared").withNotServing())
                         .instances())
                 .extracting(ServiceInstance::status)
                 .containsExactly(InstanceStatus.DRAINING);
@@ -138,9 +158,7 @@ final class SpringCloudTest {
 
     @Test
     void anUnknownStatusIsABadRequest() {
-        ConfigurableApplicationContext application = run("--management.endpoints.web.exposure.include=*");
-        assertThatThrownBy(() -> setStatus(application, "ASLEEP"))
-                .isInstanceOf(HttpClientErrorException.BadRequest.class);
+        assertThatThrownBy(() -> setStatus(shared, "ASLEEP")).isInstanceOf(HttpClientErrorException.BadRequest.class);
     }
 
     @ParameterizedTest
@@ -153,8 +171,7 @@ final class SpringCloudTest {
 
     @Test
     void springCloudLearnsOfTheRegistration() {
-        Application application = run("--spring.cloud.service-registry.auto-registration.fail-fast=true")
-                .getBean(Application.class);
+        Application application = shared.getBean(Application.class);
         await().untilAsserted(() -> assertThat(application.registrations).hasValue(1));
     }
 
@@ -180,8 +197,7 @@ final class SpringCloudTest {
         assertThat(discovery.getServices()).contains("orders");
 
         muster.stop();
-        await().atMost(Duration.ofSeconds(5))
-                .until(() -> discovery.getServices().contains("orders"));
+        await().until(() -> discovery.getServices().contains("orders"));
         // Only the first call waits for the registry. Otherwise, each one would take a second.
         await().atMost(Duration.ofSeconds(20))
                 .until(() ->
@@ -190,12 +206,7 @@ final class SpringCloudTest {
 
     @Test
     void theLoadBalancerAsksOtherDiscoveryClientsForOtherServices() {
-        ConfigurableApplicationContext application =
-                run("--spring.cloud.discovery.client.simple.instances.legacy[0].uri=http://127.0.0.1:81");
-        assertThat(application
-                        .getBean(LoadBalancerClient.class)
-                        .choose("legacy")
-                        .getUri())
+        assertThat(shared.getBean(LoadBalancerClient.class).choose("legacy").getUri())
                 .isEqualTo(URI.create("http://127.0.0.1:81"));
     }
 
