@@ -4,6 +4,7 @@ package dev.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.InProcessCli.Result;
+import dev.muster.cli.context.ExitCode;
 import dev.muster.server.testing.MusterTestServer;
 import java.io.IOException;
 import java.nio.file.Files;
