@@ -31,11 +31,18 @@ final class StandbyCheck {
     private final Identity self;
     private final StandbySite standby;
 
-    /** {@code self} is the identity of this node, which has to belong to a cluster. */
+    /** The epoch of the data before the start of the replica. */
+    private final OptionalLong storedOrdinal;
+
+    /**
+     * Reads the data folder, so the replica must not run yet. {@code self} is the identity of this node, which has to
+     * belong to a cluster.
+     */
     StandbyCheck(DataFolder folder, Identity self, StandbySite standby) {
         this.folder = folder;
         this.self = self;
         this.standby = standby;
+        this.storedOrdinal = standby.isConfigured() ? StoredEpoch.ordinal(folder) : OptionalLong.empty();
     }
 
     /**
@@ -44,12 +51,9 @@ final class StandbyCheck {
      * @throws StorageException if the standby site has taken over
      */
     void beforeStart() {
-        List<OtherCluster> others = standby.otherClusters(START_TIMEOUT).join();
-        if (!others.isEmpty()) {
-            problem(others, StoredEpoch.ordinal(folder)).ifPresent(problem -> {
-                throw new StorageException(Kind.UNUSABLE, problem);
-            });
-        }
+        problem(standby.otherClusters(START_TIMEOUT).join(), storedOrdinal).ifPresent(problem -> {
+            throw new StorageException(Kind.UNUSABLE, problem);
+        });
     }
 
     /** Repeats the check in this loop. */
@@ -64,11 +68,9 @@ final class StandbyCheck {
         });
     }
 
-    /** Empty until this node has applied the first entry of its cluster. */
+    /** A replica without a snapshot has no state of its cluster until there is a leader. */
     private OptionalLong ordinal(RegistryState state) {
-        return state.clusterId().equals(self.clusterId())
-                ? OptionalLong.of(state.epochOrdinal())
-                : OptionalLong.empty();
+        return state.clusterId().equals(self.clusterId()) ? OptionalLong.of(state.epochOrdinal()) : storedOrdinal;
     }
 
     private Optional<String> problem(List<OtherCluster> others, OptionalLong own) {

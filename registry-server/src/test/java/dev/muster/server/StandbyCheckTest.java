@@ -72,15 +72,8 @@ final class StandbyCheckTest {
     @Test
     void runningNodeEndsWithinTenSeconds() {
         FakeEventLoop loop = new FakeEventLoop();
-        Genesis genesis = Genesis.newBuilder()
-                .setClusterId("first")
-                .setEpochId(7)
-                .setEpochOrdinal(1)
-                .setFeatureLevel(Limits.FEATURE_LEVEL)
-                .setSettings(Limits.defaultSettings())
-                .build();
         try (SingleReplica replica =
-                SingleReplica.start(new Peer("n1", "s1", "", ""), genesis, () -> 1, Runnable::run)) {
+                SingleReplica.start(new Peer("n1", "s1", "", ""), genesis("first"), () -> 1, Runnable::run)) {
             check().repeat(loop, replica, (cause, message, failure) -> ends.add(cause + " " + message));
             loop.advance(Duration.ofMinutes(1));
             assertThat(ends).isEmpty();
@@ -94,6 +87,34 @@ final class StandbyCheckTest {
                     .startsWith(Fatal.Cause.REPLACED + " the standby site has taken");
             assertThat(loop.failures()).isEmpty();
         }
+    }
+
+    /** A replica applies its log only when there is a leader. The other nodes of the site may have ended already. */
+    @Test
+    void nodeThatLacksTheStateOfItsClusterEndsToo() {
+        FakeEventLoop loop = new FakeEventLoop();
+        try (SingleReplica replica =
+                SingleReplica.start(new Peer("n1", "s1", "", ""), genesis("not-first"), () -> 1, Runnable::run)) {
+            check().repeat(loop, replica, (cause, message, failure) -> ends.add(cause + " " + message));
+            standbyEpoch = 1;
+            loop.advance(Duration.ofSeconds(10));
+            assertThat(ends).isEmpty();
+
+            standbyEpoch = 2;
+            loop.advance(Duration.ofSeconds(10));
+
+            assertThat(ends).singleElement().asString().contains("is from epoch 1");
+        }
+    }
+
+    private static Genesis genesis(String clusterId) {
+        return Genesis.newBuilder()
+                .setClusterId(clusterId)
+                .setEpochId(7)
+                .setEpochOrdinal(1)
+                .setFeatureLevel(Limits.FEATURE_LEVEL)
+                .setSettings(Limits.defaultSettings())
+                .build();
     }
 
     private StandbyCheck check() {

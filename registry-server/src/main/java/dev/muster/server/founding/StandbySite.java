@@ -49,6 +49,11 @@ public final class StandbySite {
         this.status = status;
     }
 
+    /** Returns whether this node has a standby site. */
+    public boolean isConfigured() {
+        return !addresses.isEmpty();
+    }
+
     /**
      * Asks each node once, in parallel. Completes normally, at the latest after the timeout, with the clusters that answered.
      * Members of this node's own cluster are not among them: a host can change the site.
