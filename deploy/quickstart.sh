@@ -16,6 +16,7 @@ TEXT
 }
 
 here=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")
+classes=$here/target/classes
 dir=$here/target/cluster base_port=7440 stop='' kept='' secure=''
 while (($# > 0)); do
   case $1 in
@@ -32,12 +33,13 @@ done
 step() { printf '\n%s\n' "$*" >&2; }
 cluster() { "$here/cluster.sh" "$@" --dir "$dir"; }
 muster() { "$here/muster" "$@" --endpoints "$endpoints"; }
+program() { "$here/muster" java "$classes" dev.muster.quickstart.QuickStart "$1" "$endpoints"; }
 
 # Prints the manifest of a service that can be made to crash.
 demo() {
   local java_home=${JAVA_HOME:+"JAVA_HOME: \"$JAVA_HOME\", "}
   cat <<TEXT
-argv: ["$here/muster", demo, "--port=\${port.http}"]
+argv: ["$here/muster", java, "$classes", dev.muster.quickstart.Demo, "--port=\${port.http}"]
 environment: {${java_home}JDK_JAVA_OPTIONS: -Xmx32m}
 register: {service: demo, endpoints: {http: {host: 127.0.0.1, port: auto}}}
 ready: {http: "http://127.0.0.1:\${port.http}/"}
@@ -50,10 +52,10 @@ finish() {
   if [[ -n $stop ]]; then cluster down; fi
 }
 
-compgen -G "$here/target/muster-*/bin/muster" >/dev/null || {
+if [[ ! -d $classes/dev/muster/quickstart ]] || ! compgen -G "$here/target/muster-*/bin/muster" >/dev/null; then
   step "Building (only the first time; takes a few minutes with an empty Maven cache)"
   (cd -- "$(dirname -- "$here")" && ./mvnw -Dquick -DskipTests --projects deploy --also-make package) >&2
-}
+fi
 
 if ! compgen -G "$here/target/muster-*/cds/server-*" >/dev/null; then
   step "Creating an archive for faster starts (only once)"
@@ -79,7 +81,7 @@ if [[ -n $secure ]]; then
 fi
 
 step "Registering a service, and finding it through another node"
-muster tour greet
+program greet
 
 if [[ -n $kept ]]; then
   step "Writing registrations, killing the leader, and reading every acknowledged one from every node"
@@ -87,7 +89,7 @@ if [[ -n $kept ]]; then
   muster hash --wait 30s
 
   step "Killing the service, and then exhausting its memory"
-  muster tour fall
+  program fall
 else
   step "Killing the leader, and starting it again"
   cluster kill "$(cluster leader)"

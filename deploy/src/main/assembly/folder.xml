@@ -44,6 +44,12 @@
       <outputDirectory>monitoring</outputDirectory>
       <fileMode>0644</fileMode>
     </fileSet>
+    <fileSet>
+      <!-- The manual. Its pages link to each other. -->
+      <directory>../docs</directory>
+      <outputDirectory>.</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
   </fileSets>
   <files>
     <file>
@@ -52,33 +58,6 @@
     <file>
       <source>target/openapi.json</source>
       <outputDirectory>api</outputDirectory>
-    </file>
-    <file>
-      <source>../docs/OPERATING.md</source>
-    </file>
-    <file>
-      <source>../docs/LANGUAGES.md</source>
-    </file>
-    <file>
-      <source>../docs/MIGRATING.md</source>
-    </file>
-    <file>
-      <source>../docs/KEEPER.md</source>
-    </file>
-    <file>
-      <source>../docs/HTTP.md</source>
-    </file>
-    <file>
-      <source>../docs/CONSOLE.md</source>
-    </file>
-    <file>
-      <source>../docs/MONITORING.md</source>
-    </file>
-    <file>
-      <source>../docs/SECURITY.md</source>
-    </file>
-    <file>
-      <source>../docs/PACKAGES.md</source>
     </file>
     <file>
       <source>target/sbom.json</source>
@@ -105,6 +84,8 @@
       <outputDirectory>lib</outputDirectory>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.version}${dashClassifier?}.${artifact.extension}</outputFileNameMapping>
       <scope>runtime</scope>
+      <!-- The jar of this module has only the programs of the quick start. -->
+      <useProjectArtifact>false</useProjectArtifact>
       <fileMode>0644</fileMode>
     </dependencySet>
   </dependencySets>

@@ -38,7 +38,6 @@ final class LauncherIT {
         assertThat(jars(call("keeper", "run")))
                 .contains("registry-keeper", "registry-client-classes", "logback-classic")
                 .doesNotContain("registry-cli", "registry-server", "ratis-server", "slf4j-nop", "picocli");
-        assertThat(jars(call("tour"))).contains("registry-deploy", "registry-client-classes");
     }
 
     @Test
@@ -63,7 +62,8 @@ final class LauncherIT {
                 .contains("-Xmx48m");
         assertThat(call("keeper", "validate", "x").lines()).endsWith("dev.muster.keeper.Main", "validate", "x");
         assertThat(call("keeper", "ps").lines()).endsWith("dev.muster.cli.Main", "keeper", "ps");
-        assertThat(call("tour", "run").lines()).endsWith("dev.muster.tour.Tour", "run");
+        assertThat(call("tour", "await").lines()).endsWith("dev.muster.cli.Main", "tour", "await");
+        assertThat(call("java", "my classes", "my.Main", "a b").text()).endsWith(".jar:my classes\nmy.Main\na b\n");
         assertThat(call("services", "ls").lines()).endsWith("dev.muster.cli.Main", "services", "ls");
         assertThat(call().lines()).endsWith("dev.muster.cli.Main");
     }

@@ -4,8 +4,8 @@ package dev.muster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.cli.Main;
 import dev.muster.deploy.Script.Result;
-import dev.muster.tour.Tour;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -83,7 +83,8 @@ final class RackCluster {
     /** Waits until these nodes are ready, and are all members of the cluster. */
     void awaitHealthy(String members) throws IOException, InterruptedException {
         Result healthy = rack.java(
-                Tour.class,
+                Main.class,
+"tour",
                 "await",
                 "--seconds",
                 Long.toString(SOON.toSeconds()),

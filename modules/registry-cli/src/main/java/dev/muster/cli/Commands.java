@@ -68,6 +68,7 @@ final class Commands {
         all.put("recover", RecoverCommand::new);
         all.put("archive", ArchiveCommand::new);
         all.put("version", () -> new VersionCommand(context));
+        all.put("tour", () -> new TourCommand(context));
         all.put(COMPLETION, () -> new CompletionCommand(context, top));
     }
 

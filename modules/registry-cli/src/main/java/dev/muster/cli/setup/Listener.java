@@ -1,32 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tour;
+package dev.muster.cli.setup;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Listens on the ports of a node that does not run yet, so that other hosts can test their connections. Stateless. */
-final class Listener {
+public final class Listener {
     /** The kernel completes connections in the backlog. This program never accepts them. */
     private static final int BACKLOG = 50;
 
     private Listener() {}
 
-    /** Listens until the end of standard input. Prints {@code listening} as soon as all ports are open. */
-    static int run(List<String> endpoints) throws IOException {
+    /**
+     * Listens until the end of the input.
+     *
+     * @param listening runs as soon as all ports are open
+     * @throws IOException if a port cannot be opened; the message names it
+     */
+    public static void listen(List<String> endpoints, Runnable listening, InputStream input) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
             for (String endpoint : endpoints) {
-                sockets.add(listen(endpoint));
+                sockets.add(open(endpoint));
             }
-            System.out.println("listening");
-            System.in.readAllBytes();
-            return 0;
-        } catch (IOException e) {
-            System.err.println(e.getMessage());
-            return 1;
+            listening.run();
+            input.transferTo(OutputStream.nullOutputStream());
         } finally {
             for (ServerSocket socket : sockets) {
                 socket.close();
@@ -34,8 +37,11 @@ final class Listener {
         }
     }
 
-    private static ServerSocket listen(String endpoint) throws IOException {
+    private static ServerSocket open(String endpoint) throws IOException {
         int colon = endpoint.lastIndexOf(':');
+        if (colon < 0) {
+            throw new IllegalArgumentException(endpoint + " (expected: HOST:PORT)");
+        }
         try {
             InetAddress address = InetAddress.getByName(endpoint.substring(0, colon));
             return new ServerSocket(Integer.parseInt(endpoint.substring(colon + 1)), BACKLOG, address);

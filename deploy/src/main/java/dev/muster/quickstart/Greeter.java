@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tour;
+package dev.muster.quickstart;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.muster.client.Consistency;
@@ -54,7 +54,7 @@ final class Greeter implements AutoCloseable {
     /** Looks up the service with a new client that uses only this node, and calls it at the returned address. */
     void findAndCallThrough(String node) throws IOException, InterruptedException {
         LookupResult found;
-        try (MusterClient other = Tour.connect("greeter", List.of(node))) {
+        try (MusterClient other = QuickStart.connect(List.of(node))) {
             found = other.lookup(SERVICE, Consistency.LINEARIZABLE);
         }
         Endpoint endpoint = found.instances().get(0).endpoints().get(0);

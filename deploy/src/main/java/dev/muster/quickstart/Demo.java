@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tour;
+package dev.muster.quickstart;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -29,7 +29,7 @@ public final class Demo {
     /** Runs the service until it fails. */
     public static void main(String[] arguments) throws IOException {
         if (arguments.length != 1 || !arguments[0].matches(PORT + "\\d{1,5}")) {
-            System.err.println("usage: muster demo --port=PORT");
+            System.err.println("usage: Demo --port=PORT");
             System.exit(3);
         }
         int port = Integer.parseInt(arguments[0].substring(PORT.length()));

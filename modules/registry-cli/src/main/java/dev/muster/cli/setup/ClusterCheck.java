@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tour;
+package dev.muster.cli.setup;
 
 import dev.muster.client.Member;
 import dev.muster.client.MusterException;
@@ -10,36 +10,40 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Waits until a cluster has a state, in one JVM: each {@code muster status} would start another one. Prints what is
- * missing to standard error, at intervals and at the end. Single-threaded.
+ * Waits until a cluster has a state, in one JVM: each {@code muster status} would start another one. Reports what is
+ * missing, at intervals and at the end. Single-threaded.
  */
-final class ClusterCheck {
+public final class ClusterCheck {
     private static final long POLL_MILLIS = 100;
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(20);
 
     private final Supplier<List<NodeAnswer<NodeStatus>>> nodes;
     private final Set<String> members;
+    private final Consumer<String> report;
 
     /**
      * Expects exactly these members.
      *
      * @param nodes asks the nodes for their status
+     * @param report receives each line about what is missing
      */
-    ClusterCheck(Supplier<List<NodeAnswer<NodeStatus>>> nodes, List<String> members) {
+    public ClusterCheck(Supplier<List<NodeAnswer<NodeStatus>>> nodes, List<String> members, Consumer<String> report) {
         this.nodes = nodes;
         this.members = new TreeSet<>(members);
+        this.report = report;
     }
 
     /**
      * Waits until all nodes that are asked are healthy, and the members are the expected ones. Returns false if that is
      * not the case within this time.
      */
-    boolean awaitHealthy(Duration timeout) throws InterruptedException {
+    public boolean awaitHealthy(Duration timeout) throws InterruptedException {
         return await(timeout, () -> {
             List<NodeAnswer<NodeStatus>> answers = nodes.get();
             return Stream.concat(problems(answers), memberProblems(answers)).toList();
@@ -51,7 +55,7 @@ final class ClusterCheck {
      * node. Of two members, the other one must be healthy. All healthy nodes must report the expected members, because
      * with more members, a majority is larger. Returns false if that is not the case within this time.
      */
-    boolean awaitSpare(String node, Duration timeout) throws InterruptedException {
+    public boolean awaitSpare(String node, Duration timeout) throws InterruptedException {
         int expected = Math.min(members.size() / 2 + 1, members.size() - 1);
         return await(timeout, () -> {
             List<NodeAnswer<NodeStatus>> answers = nodes.get();
@@ -71,7 +75,7 @@ final class ClusterCheck {
         });
     }
 
-    private static boolean await(Duration timeout, Supplier<List<String>> check) throws InterruptedException {
+    private boolean await(Duration timeout, Supplier<List<String>> check) throws InterruptedException {
         long start = System.nanoTime();
         long reported = start;
         List<String> problems = check.get();
@@ -79,7 +83,7 @@ final class ClusterCheck {
             long now = System.nanoTime();
             boolean expired = now - start > timeout.toNanos();
             if (expired || now - reported > REPORT_INTERVAL.toNanos()) {
-                System.err.println((expired ? "" : "waiting: ") + String.join("; ", problems));
+                report.accept((expired ? "" : "waiting: ") + String.join("; ", problems));
                 reported = now;
             }
             if (expired) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tour;
+package dev.muster.quickstart;
 
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;

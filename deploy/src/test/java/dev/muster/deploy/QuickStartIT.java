@@ -2,9 +2,9 @@
 package dev.muster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.muster.deploy.Script.Result;
+import dev.muster.quickstart.QuickStart;
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,12 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** The programs of the quick start against a real node. */
 @DisabledOnOs(OS.WINDOWS)
 @Tag("long")
-final class TourIT {
+final class QuickStartIT {
     private static final String LAUNCHER = Path.of(System.getProperty("muster.distribution"))
             .resolve("bin/muster")
             .toAbsolutePath()
             .toString();
-    private static final Duration LONGEST_START = Duration.ofMinutes(3);
+    private static final Duration LONGEST_START = Duration.ofSeconds(150);
 
     @TempDir
     private Path folder;
@@ -43,9 +43,9 @@ final class TourIT {
         endpoint = "127.0.0.1:" + FreePorts.forNodes(1);
         Path data = folder.resolve("data");
         start("node", "server", "--node=n1", "--data=" + data, "--listen=" + endpoint, "--peers=n1=" + endpoint);
-        await("the node serves, see " + folder.resolve("node.log"))
-                .atMost(LONGEST_START)
-                .until(() -> muster("status", "--endpoints", endpoint).code() == 0);
+        String seconds = Long.toString(LONGEST_START.toSeconds());
+        Result serving = muster("tour", "check", "--seconds", seconds, "--endpoints", endpoint, "--members", "n1");
+        assertThat(serving.code()).as(serving.text() + Files.readString(folder.resolve("node.log"))).isZero();
     }
 
     @AfterEach
@@ -60,7 +60,7 @@ final class TourIT {
 
     @Test
     void serviceIsRegisteredFoundAndCalled() throws Exception {
-        Result greeted = muster("tour", "greet", "--endpoints", endpoint);
+        Result greeted = muster("java", Path.of("target/classes").toAbsolutePath().toString(), QuickStart.class.getName(), "greet", endpoint);
         assertThat(greeted.code()).as(greeted.text()).isZero();
         assertThat(greeted.text()).contains("it says: hello from greeter-1");
     }

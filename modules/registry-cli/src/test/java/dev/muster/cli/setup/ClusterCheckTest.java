@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.tour;
+package dev.muster.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -86,7 +86,7 @@ final class ClusterCheckTest {
     }
 
     private static ClusterCheck check(List<String> members, Node... nodes) {
-        return new ClusterCheck(() -> Stream.of(nodes).map(Node::answer).toList(), members);
+        return new ClusterCheck(() -> Stream.of(nodes).map(Node::answer).toList(), members, line -> {});
     }
 
     private static Node serving(String name, String... unreachable) {

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.quickstart;
+
+import dev.muster.client.MusterClient;
+import dev.muster.tls.TlsFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The steps of {@code quickstart.sh} that use the Java client:
+ *
+ * <ul>
+ *   <li>{@code greet} registers a service, finds it through another node, and calls it.
+ *   <li>{@code fall} makes the {@link Demo} crash, and waits until the keeper has restarted it.
+ * </ul>
+ */
+public final class QuickStart {
+    private static final int OK = 0;
+    private static final int FAILED = 1;
+    private static final int INVALID = 3;
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
+
+    private QuickStart() {}
+
+    /** Runs one of the steps. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        System.exit(arguments.length == 2 ? run(arguments[0], List.of(arguments[1].split(","))) : usage());
+    }
+
+    private static int run(String step, List<String> endpoints) throws IOException, InterruptedException {
+        return switch (step) {
+            case "greet" -> greet(endpoints);
+            case "fall" -> crashDemo(endpoints);
+            default -> usage();
+        };
+    }
+
+    private static int usage() {
+        System.err.println("usage: QuickStart greet|fall HOST:PORT,...");
+        return INVALID;
+    }
+
+    private static int greet(List<String> endpoints) throws IOException, InterruptedException {
+        try (MusterClient client = connect(endpoints);
+                Greeter greeter = Greeter.start()) {
+            greeter.register(client);
+            greeter.findAndCallThrough(endpoints.get(endpoints.size() > 1 ? 1 : 0));
+        }
+        return OK;
+    }
+
+    private static int crashDemo(List<String> endpoints) throws InterruptedException {
+        try (MusterClient client = connect(endpoints)) {
+            DemoCrashes crashes = new DemoCrashes(client);
+            crashes.kill();
+            crashes.runOutOfMemory();
+            return OK;
+        } catch (TimeoutException e) {
+            System.err.println("  " + e.getMessage());
+            return FAILED;
+        }
+    }
+
+    /** Creates a client that uses only these nodes, with the TLS files in the variables that commands read. */
+    static MusterClient connect(List<String> endpoints) {
+        Map<String, String> environment = System.getenv();
+        MusterClient.Builder client = MusterClient.builder()
+                .clientName("quickstart")
+                .endpoints(endpoints.toArray(String[]::new))
+                .discovery(false)
+                .requestTimeout(REQUEST_TIMEOUT);
+        TlsFiles.parse(
+                        environment.getOrDefault("MUSTER_CACERT", ""),
+                        environment.getOrDefault("MUSTER_CERT", ""),
+                        environment.getOrDefault("MUSTER_KEY", ""))
+                .ifPresent(client::tls);
+        return client.connect();
+    }
+}

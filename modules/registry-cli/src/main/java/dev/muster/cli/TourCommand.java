@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli;
+
+import dev.muster.cli.setup.ClusterCheck;
+import dev.muster.cli.setup.Listener;
+import dev.muster.cli.setup.Training;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.MusterClient;
+import dev.muster.client.Registration;
+import dev.muster.client.ServiceInstance;
+import dev.muster.config.Endpoints;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code muster tour}: the hidden commands that {@code hosts.sh} and {@code muster archive} call. Their words must not change,
+ * because {@code hosts.sh} also works with hosts that run another release.
+ */
+@Command(
+        name = "tour",
+        hidden = true,
+        header = "Commands for the scripts of the installation.",
+        description = "They need --endpoints, and use only those nodes.")
+final class TourCommand {
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
+
+    private final Context context;
+
+    TourCommand(Context context) {
+        this.context = context;
+    }
+
+    @Command(name = "listen", header = "Listens on the endpoints until the end of input, for a test of the network.")
+    int listen() {
+        try {
+            Listener.listen(endpoints().addresses(), () -> context.console().data("listening"), System.in);
+            return ExitCode.OK.number();
+        } catch (IOException e) {
+            throw new CliException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Command(name = "await", header = "Waits until the nodes are healthy and the cluster has exactly these members.")
+    int await(@Mixin Expectation expected) {
+        return run(client -> cluster(client, expected).awaitHealthy(expected.timeout()));
+    }
+
+    @Command(name = "check", header = "Waits like 'await', then registers an instance and reads it from each node.")
+    int check(@Mixin Expectation expected) {
+        return run(client -> cluster(client, expected).awaitHealthy(expected.timeout()) && isListedByAll(client));
+    }
+
+    @Command(name = "spare", header = "Waits until a majority of the members is healthy without one node.")
+    int spare(
+            @Option(names = "--node", required = true, paramLabel = "NODE", description = "The node to be stopped.")
+                    String node,
+            @Mixin Expectation expected) {
+        return run(client -> cluster(client, expected).awaitSpare(node, expected.timeout()));
+    }
+
+    @Command(name = "train", header = "Creates the load for 'muster archive' on the nodes n1 and n2.")
+    int train() {
+        return run(client -> {
+            new Training(client).run(List.of("n1", "n2"));
+            return true;
+        });
+    }
+
+    private ClusterCheck cluster(MusterClient client, Expectation expected) {
+        return new ClusterCheck(client.cluster()::status, expected.members, context.console()::talk);
+    }
+
+    /** Registers an instance, reads it from each node, and deregisters it. */
+    private boolean isListedByAll(MusterClient client) {
+        ServiceInstance instance = ServiceInstance.of(
+                        "muster-check", "check-" + ProcessHandle.current().pid())
+                .endpoint("tcp", "localhost", 1);
+        List<String> missing;
+        try (Registration registration = client.register(instance)) {
+            InstanceKey key = registration.instance().key();
+            missing = endpoints().addresses().stream()
+                    .filter(node -> !isListed(key, node))
+                    .toList();
+        }
+        if (!missing.isEmpty()) {
+            context.console()
+                    .talk(instance.id() + " was just registered and is not listed by " + String.join(", ", missing));
+        }
+        return missing.isEmpty();
+    }
+
+    private boolean isListed(InstanceKey key, String node) {
+        LookupQuery query = LookupQuery.of(key.service()).id(key.id()).withNotServing();
+        return context.callWithoutDiscovery(
+                settings(new Endpoints(List.of(node), endpoints().origin())),
+                client -> !client.lookup(query).instances().isEmpty());
+    }
+
+    private int run(Step step) {
+        boolean passed = context.callWithoutDiscovery(settings(endpoints()), client -> {
+            try {
+                return step.passes(client);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CliException(ExitCode.ERROR, "interrupted", e);
+            }
+        });
+        return (passed ? ExitCode.OK : ExitCode.ERROR).number();
+    }
+
+    /** There is no default, so that a mistake cannot put the load of the training on the cluster of this host. */
+    private Endpoints endpoints() {
+        Endpoints endpoints = context.settings().endpoints();
+        if (!endpoints.origin().equals("--endpoints")) {
+            throw new CliException(ExitCode.INVALID, "missing required option: '--endpoints=HOST:PORT,...'");
+        }
+        return endpoints;
+    }
+
+    /** Of the user's settings, only the certificates apply: the namespace and the token may be those of another cluster. */
+    private Settings settings(Endpoints endpoints) {
+        Settings user = context.settings();
+        return new Settings(endpoints, false, "", user.format(), REQUEST_TIMEOUT, Optional.empty(), user.tls());
+    }
+
+    private interface Step {
+        boolean passes(MusterClient client) throws InterruptedException;
+    }
+
+    /** The options of the commands that wait for a state of the cluster. Filled by picocli. */
+    static final class Expectation {
+        @Option(
+                names = "--members",
+                required = true,
+                split = ",",
+                paramLabel = "NODE",
+                description = "All members of the cluster.")
+        private List<String> members = List.of();
+
+        @Option(names = "--seconds", paramLabel = "NUMBER", description = "How long to wait. Default: 0")
+        private int seconds;
+
+        Duration timeout() {
+            return Duration.ofSeconds(seconds);
+        }
+    }
+}
