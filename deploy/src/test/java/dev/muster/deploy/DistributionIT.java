@@ -27,7 +27,8 @@ final class DistributionIT {
             LINKED_FILE
                     .matcher(Files.readString(page))
                     .results()
-                    .forEach(link -> linked.add(page.resolveSibling(link.group(1)).normalize()));
+                    .forEach(link ->
+                            linked.add(page.resolveSibling(link.group(1)).normalize()));
         }
         assertThat(linked).contains(HOME.resolve("OPERATING.md"), HOME.resolve("console-360.png"));
         assertThat(linked.stream().filter(file -> !file.startsWith(HOME) || !Files.exists(file)))

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What hosts.sh finds out on a host about its node, with the node of a folder. */
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 @Timeout(180)
 final class HostFactsIT {
     private static final Path HOME =
@@ -44,7 +46,9 @@ final class HostFactsIT {
                 .redirectOutput(folder.resolve("node.log").toFile())
                 .start();
         try {
-            await().atMost(Duration.ofSeconds(90)).until(() -> state().equals("listening"));
+            await().atMost(Duration.ofSeconds(90))
+                    .pollInterval(Duration.ofMillis(250))
+                    .until(() -> state().equals("listening"));
 
             configure(1);
             assertThat(state()).as("after a change of its port").isEqualTo("listening");

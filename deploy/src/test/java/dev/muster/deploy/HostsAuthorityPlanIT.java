@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** What hosts.sh decides about certificates and their authorities. */
 @EnabledOnOs(OS.LINUX)
-@Tag("hosts")
+@Tag("long")
 final class HostsAuthorityPlanIT extends SimulatedHosts {
     @Test
     void folderOfAnotherClusterIsRefused() throws Exception {

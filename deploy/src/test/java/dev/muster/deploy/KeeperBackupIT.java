@@ -67,7 +67,7 @@ final class KeeperBackupIT {
             awaitStatus(operator, "/muster-2999-01-01T000000Z.backup: not a complete backup");
             await().atMost(LONGEST_WAIT).until(() -> metrics(port).contains("muster_backups{state=\"failing\"} 1"));
 
-            muster(keeperData(), "keeper", "stop", "backup");
+            control().stop("backup");
             awaitStatus(operator, "/all backups: 'muster backup run' has ended");
             assertThat(metrics(port)).containsPattern("(?m)^muster_backup_due_timestamp_seconds [1-9]");
         } finally {
@@ -136,7 +136,7 @@ final class KeeperBackupIT {
 
     /** Waits until the cluster is healthy and its status contains this text. */
     private void awaitStatus(Map<String, String> operator, String text) {
-        await().atMost(LONGEST_WAIT).untilAsserted(() -> {
+        await().atMost(LONGEST_WAIT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
             Result status = Script.run(folder, operator, LAUNCHER, "status", "--timeout", "5s");
             assertThat(status.text()).contains(text);
             assertThat(status.code()).as(status.text()).isZero();
@@ -144,9 +144,8 @@ final class KeeperBackupIT {
     }
 
     /** Returns the process of the unit. */
-    private ProcessHandle unit() {
-        String unit = muster(keeperData(), "keeper", "ps", "-w", "simple");
-        return ProcessHandle.of(Long.parseLong(unit.split("\t", -1)[3])).orElseThrow();
+    private ProcessHandle unit() throws IOException {
+        return ProcessHandle.of(control().pid("backup")).orElseThrow();
     }
 
     private static void kill(ProcessHandle process) {
@@ -154,13 +153,13 @@ final class KeeperBackupIT {
         process.onExit().join();
     }
 
-    private Map<String, String> keeperData() {
-        return Map.of("MUSTER_KEEPER_DATA", folder.resolve("keeper").toString());
+    private KeeperControl control() {
+        return new KeeperControl(folder.resolve("keeper"));
     }
 
-    private void end(@Nullable Process keeper, Process node) throws InterruptedException {
+    private void end(@Nullable Process keeper, Process node) throws IOException, InterruptedException {
         if (keeper != null) {
-            muster(keeperData(), "keeper", "stop", "backup");
+            control().stop("backup");
             keeper.destroyForcibly().waitFor();
         }
         node.destroy();

@@ -72,7 +72,7 @@ final class KeeperIT {
             return;
         }
         for (String unit : units) {
-            assertThat(muster("stop", unit).code()).as("stop " + unit).isZero();
+            control().stop(unit);
         }
         keeper.destroyForcibly().waitFor();
     }
@@ -81,15 +81,17 @@ final class KeeperIT {
     void operatorsSeeAndOrderWhatTheKeeperRuns() throws Exception {
         manifest("orders", "argv: [/bin/sleep, 1000]");
         startKeeper();
-        await().atMost(SOON).until(() -> line("orders").contains("ready"));
-        assertThat(muster("ps").lines().get(0)).startsWith("UNIT").contains("PHASE", "PID", "STARTS");
-        long pid = pid("orders");
+        control().awaitPhase("orders", "ready");
+        long pid = control().pid("orders");
+        assertThat(muster("ps").text()).containsPattern("^UNIT .* PHASE +PID .*\\norders .* ready +" + pid + " ");
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
 
+        control().awaitSuccessor("orders", pid);
+        // The keeper writes its journal in the background.
         await().atMost(SOON)
-                .until(() -> muster("incidents").text().contains("START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_AFTER"));
-        assertThat(muster("incidents", "--unit", "orders").text()).contains("orders.2", "SIGKILL");
-        assertThat(pid("orders")).isNotEqualTo(pid);
+                .untilAsserted(
+                        () -> assertThat(muster("incidents", "--unit", "orders").text())
+                                .contains("START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_AFTER", "orders.2", "SIGKILL"));
         assertThat(muster("restart", "orders").text()).isEqualTo("orders is restarted\n");
         assertThat(muster("start", "nobody").code()).isEqualTo(4);
         assertThat(muster("logs", "orders").code()).isZero();
@@ -100,9 +102,9 @@ final class KeeperIT {
     void aUnitIsDownWhenItsStopReturns() throws Exception {
         manifest("slow", "argv: [/bin/sh, -c, 'trap \"sleep 2; exit\" TERM; while :; do sleep 0.1; done']");
         startKeeper();
-        await().atMost(SOON).until(() -> line("slow").contains("ready"));
+        control().awaitPhase("slow", "ready");
 
-        ProcessHandle process = ProcessHandle.of(pid("slow")).orElseThrow();
+        ProcessHandle process = ProcessHandle.of(control().pid("slow")).orElseThrow();
         Result stopped = muster("stop", "slow");
 
         assertThat(process.isAlive()).isFalse();
@@ -129,12 +131,13 @@ final class KeeperIT {
         assertThat(Files.readString(ready)).isNotEqualTo(before);
     }
 
+    @Tag("long")
     @Test
     void keeperOfAContainerRemovesEndedOrphans() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can create a process namespace");
         manifest("parent", "argv: [/bin/sh, -c, 'while :; do (sleep 0.1 &); sleep 0.1; done']");
         startKeeper("unshare", "--pid", "--fork", "--mount-proc", "--kill-child");
-        await().atMost(SOON).until(() -> line("parent").contains("ready"));
+        control().awaitPhase("parent", "ready");
         ProcessHandle init = keeper.children().findFirst().orElseThrow();
 
         await().during(Duration.ofSeconds(2)).atMost(Duration.ofSeconds(10)).until(() -> zombies(init) < 10);
@@ -151,7 +154,7 @@ final class KeeperIT {
     void startFailsWhenTheProcessEndsBeforeItIsReady() throws Exception {
         manifest("broken", "argv: [/bin/sh, -c, 'exit 9']", "ready: {exec: [/bin/false]}", "restart: {budget: 0}");
         startKeeper();
-        await().atMost(SOON).until(() -> line("broken").contains("gave-up"));
+        control().awaitPhase("broken", "gave-up");
 
         Result started = muster("start", "broken");
 
@@ -170,8 +173,8 @@ final class KeeperIT {
                         + endpoint + "']",
                 "ready: {tcp: '" + endpoint + "'}");
         startKeeper();
-        await().atMost(SOON).until(() -> serves(endpoint));
-        long pid = pid("node");
+        awaitServing(endpoint);
+        long pid = control().pid("node");
         String[] register = {"services", "register", "a/b", "--endpoint", "tcp://h:1", "--endpoints", endpoint};
         assertThat(Script.run(
                                 folder,
@@ -182,7 +185,8 @@ final class KeeperIT {
                 .isZero();
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
 
-        await().atMost(SOON).until(() -> pid("node") != pid && serves(endpoint));
+        control().awaitSuccessor("node", pid);
+        awaitServing(endpoint);
         assertThat(Script.run(folder, Map.of(), LAUNCHER, "services", "get", "a", "--endpoints", endpoint)
                         .text())
                 .contains("tcp://h:1");
@@ -190,38 +194,25 @@ final class KeeperIT {
                 .contains("PROCESS_PID_IS_NOT_ALIVE_ADD_TO_RESTART_LIST");
     }
 
-    @Test
-    void manifestsAreCheckedBeforeTheyAreUsed() throws Exception {
-        manifest("orders", "argv: [/bin/sleep, 1000]");
-        manifest("bad", "argw: [/bin/sleep]");
-        Result result = Script.run(
+    private void awaitServing(String endpoint) throws Exception {
+        String seconds = Long.toString(SOON.toSeconds());
+        Result serving = Script.run(
                 folder,
                 Map.of(),
                 LAUNCHER,
-                "keeper",
-                "validate",
-                folder.resolve("manifests").toString());
-        assertThat(result.code()).isEqualTo(3);
-        assertThat(result.text()).contains("orders: good", "argw: unknown (did you mean argv?) [bad.yaml:1]");
+                "tour",
+                "await",
+                "--seconds",
+                seconds,
+                "--endpoints",
+                endpoint,
+                "--members",
+                "n1");
+        assertThat(serving.code()).as(serving.text()).isZero();
     }
 
-    private boolean serves(String endpoint) throws Exception {
-        return Script.run(folder, Map.of(), LAUNCHER, "status", "--endpoints", endpoint)
-                        .code()
-                == 0;
-    }
-
-    /** 0 while it has no process. */
-    private long pid(String unit) throws Exception {
-        String pid = line(unit).split("\t", -1)[3];
-        return pid.isEmpty() ? 0 : Long.parseLong(pid);
-    }
-
-    private String line(String unit) throws Exception {
-        return muster("ps", "-w", "simple").lines().stream()
-                .filter(line -> line.startsWith(unit + "\t"))
-                .findFirst()
-                .orElse("");
+    private KeeperControl control() {
+        return new KeeperControl(folder.resolve("data"));
     }
 
     private void manifest(String unit, String... lines) throws IOException {

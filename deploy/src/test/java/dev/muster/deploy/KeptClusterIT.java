@@ -40,7 +40,6 @@ final class KeptClusterIT {
     }
 
     @Test
-    @Tag("brief")
     void nodeThatIsKilledIsPutBackAndOneThatIsStoppedIsNotUntilItIsStarted() throws Exception {
         assertThat(cluster("up", "--kept", "--base-port", Integer.toString(FreePorts.forNodes(3)))
                         .text())

@@ -45,7 +45,9 @@ final class QuickStartIT {
         start("node", "server", "--node=n1", "--data=" + data, "--listen=" + endpoint, "--peers=n1=" + endpoint);
         String seconds = Long.toString(LONGEST_START.toSeconds());
         Result serving = muster("tour", "check", "--seconds", seconds, "--endpoints", endpoint, "--members", "n1");
-        assertThat(serving.code()).as(serving.text() + Files.readString(folder.resolve("node.log"))).isZero();
+        assertThat(serving.code())
+                .as(serving.text() + Files.readString(folder.resolve("node.log")))
+                .isZero();
     }
 
     @AfterEach
@@ -60,7 +62,12 @@ final class QuickStartIT {
 
     @Test
     void serviceIsRegisteredFoundAndCalled() throws Exception {
-        Result greeted = muster("java", Path.of("target/classes").toAbsolutePath().toString(), QuickStart.class.getName(), "greet", endpoint);
+        Result greeted = muster(
+                "java",
+                Path.of("target/classes").toAbsolutePath().toString(),
+                QuickStart.class.getName(),
+                "greet",
+                endpoint);
         assertThat(greeted.code()).as(greeted.text()).isZero();
         assertThat(greeted.text()).contains("it says: hello from greeter-1");
     }

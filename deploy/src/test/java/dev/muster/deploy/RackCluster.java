@@ -84,7 +84,7 @@ final class RackCluster {
     void awaitHealthy(String members) throws IOException, InterruptedException {
         Result healthy = rack.java(
                 Main.class,
-"tour",
+                "tour",
                 "await",
                 "--seconds",
                 Long.toString(SOON.toSeconds()),

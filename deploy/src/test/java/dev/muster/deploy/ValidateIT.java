@@ -32,11 +32,14 @@ final class ValidateIT {
     void whatTheRegistryWouldRefuseIsRefusedAndTheRestIsShown() throws Exception {
         manifest("never", "{host: 0.0.0.0, port: 8080}");
         manifest("orders", "{host: 10.0.0.5, port: 8080}");
+        Files.writeString(
+                Files.copy(folder.resolve("orders.yaml"), folder.resolve("bad.yaml")), "argw: [/bin/sleep]\n");
 
         Result result = Script.run(folder, Map.of(), LAUNCHER, "keeper", "validate", folder.toString());
         assertThat(result.code()).isEqualTo(3);
         assertThat(result.text())
                 .contains("register.endpoints.http.host: \"0.0.0.0\"", "orders: good", "http=10.0.0.5:8080")
+                .contains("argw: unknown (did you mean argv?) [bad.yaml:1]")
                 .doesNotContain("never: good");
         assertThat(Script.run(
                                 folder,
