@@ -20,6 +20,7 @@ import dev.muster.cli.events.FailoversCommand;
 import dev.muster.cli.keeper.KeeperCommand;
 import dev.muster.cli.services.ExplainCommand;
 import dev.muster.cli.services.ServicesCommand;
+import dev.muster.cli.setup.TourCommand;
 import dev.muster.cli.standby.StandbyCommand;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Waits until a cluster has a state, in one JVM: each {@code muster status} would start another one. Reports what is
  * missing, at intervals and at the end. Single-threaded.
  */
-public final class ClusterCheck {
+final class ClusterCheck {
     private static final long POLL_MILLIS = 100;
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(20);
 
@@ -33,7 +33,7 @@ public final class ClusterCheck {
      * @param nodes asks the nodes for their status
      * @param report receives each line about what is missing
      */
-    public ClusterCheck(Supplier<List<NodeAnswer<NodeStatus>>> nodes, List<String> members, Consumer<String> report) {
+    ClusterCheck(Supplier<List<NodeAnswer<NodeStatus>>> nodes, List<String> members, Consumer<String> report) {
         this.nodes = nodes;
         this.members = new TreeSet<>(members);
         this.report = report;
@@ -43,7 +43,7 @@ public final class ClusterCheck {
      * Waits until all nodes that are asked are healthy, and the members are the expected ones. Returns false if that is
      * not the case within this time.
      */
-    public boolean awaitHealthy(Duration timeout) throws InterruptedException {
+    boolean awaitHealthy(Duration timeout) throws InterruptedException {
         return await(timeout, () -> {
             List<NodeAnswer<NodeStatus>> answers = nodes.get();
             return Stream.concat(problems(answers), memberProblems(answers)).toList();
@@ -55,7 +55,7 @@ public final class ClusterCheck {
      * node. Of two members, the other one must be healthy. All healthy nodes must report the expected members, because
      * with more members, a majority is larger. Returns false if that is not the case within this time.
      */
-    public boolean awaitSpare(String node, Duration timeout) throws InterruptedException {
+    boolean awaitSpare(String node, Duration timeout) throws InterruptedException {
         int expected = Math.min(members.size() / 2 + 1, members.size() - 1);
         return await(timeout, () -> {
             List<NodeAnswer<NodeStatus>> answers = nodes.get();

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Listens on the ports of a node that does not run yet, so that other hosts can test their connections. Stateless. */
-public final class Listener {
+final class Listener {
     /** The kernel completes connections in the backlog. This program never accepts them. */
     private static final int BACKLOG = 50;
 
@@ -22,7 +22,7 @@ public final class Listener {
      * @param listening runs as soon as all ports are open
      * @throws IOException if a port cannot be opened; the message names it
      */
-    public static void listen(List<String> endpoints, Runnable listening, InputStream input) throws IOException {
+    static void listen(List<String> endpoints, Runnable listening, InputStream input) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
             for (String endpoint : endpoints) {

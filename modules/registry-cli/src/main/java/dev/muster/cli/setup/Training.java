@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * Creates load for {@code muster archive}, in which the JVM of the first node records the classes and methods that it
  * uses. Each node is the leader for a while, the first node last. Single-threaded.
  */
-public final class Training {
+final class Training {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long POLL_MILLIS = 100;
     private static final int ROUNDS = 200;
@@ -26,15 +26,14 @@ public final class Training {
 
     private final MusterClient client;
 
-    /** Creates the load with this client. */
-    public Training(MusterClient client) {
+    Training(MusterClient client) {
         this.client = client;
     }
 
     /**
      * Makes each node the leader under load, from the last to the first. Fails if one is not leader within a minute.
      */
-    public void run(List<String> nodes) throws InterruptedException {
+    void run(List<String> nodes) throws InterruptedException {
         for (int i = nodes.size() - 1; i >= 0; i--) {
             transferLeadership(nodes.get(i));
             for (int round = 0; round < ROUNDS; round++) {

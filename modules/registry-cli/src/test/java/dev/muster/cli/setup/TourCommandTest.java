@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli;
+package dev.muster.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.cli.FakeCluster;
+import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli;
+package dev.muster.cli.setup;
 
-import dev.muster.cli.setup.ClusterCheck;
-import dev.muster.cli.setup.Listener;
-import dev.muster.cli.setup.Training;
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.context.Settings;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
@@ -27,12 +28,13 @@ import picocli.CommandLine.Option;
         hidden = true,
         header = "Commands for the scripts of the installation.",
         description = "They need --endpoints, and use only those nodes.")
-final class TourCommand {
+public final class TourCommand {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
     private final Context context;
 
-    TourCommand(Context context) {
+    /** Creates the command. */
+    public TourCommand(Context context) {
         this.context = context;
     }
 
