@@ -33,6 +33,7 @@
     <module>registry-client</module>
     <module>deploy</module>
     <module>cluster-tests</module>
+    <module>.ci/gate</module>
 
     <!-- Further parts of nodes and hosts. -->
     <module>modules/registry-backup</module>
@@ -54,13 +55,7 @@
     <module>integrations/muster-spring-integration</module>
     <module>integrations/muster-testing</module>
     <module>integrations/registry-client</module>
-    <module>integrations/tests/bridge-grpc-client</module>
-    <module>integrations/tests/bridge-spring-2-clients</module>
-    <module>integrations/tests/bridge-spring-clients</module>
-    <module>integrations/tests/bridge-spring-4-clients</module>
-    <module>integrations/tests/spring-boot-4</module>
     <module>integrations/tests/platforms</module>
-    <module>examples</module>
   </modules>
 
   <properties>
@@ -514,6 +509,22 @@
 
   <profiles>
     <profile>
+      <!-- The examples, and applications with clients of other registries. Only tests with a tag run them. -->
+      <id>applications</id>
+      <activation>
+        <property>
+          <name>test.tags</name>
+        </property>
+      </activation>
+      <modules>
+        <module>integrations/tests/bridge-grpc-client</module>
+        <module>integrations/tests/bridge-spring-2-clients</module>
+        <module>integrations/tests/bridge-spring-clients</module>
+        <module>integrations/tests/bridge-spring-4-clients</module>
+        <module>examples</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Muster beside its peers: benchmarks/compare.sh -->
       <id>benchmarks</id>
       <modules>
@@ -712,16 +723,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- The Spring starters with the newest Spring Boot: ./mvnw verify -Pspring-boot-4. The gate only compiles it. -->
-      <id>spring-boot-4</id>
-      <modules>
-        <module>integrations/tests/spring-boot-4/4.2</module>
-      </modules>
-    </profile>
-    <profile>
       <!-- Further versions of the libraries that programs use: ./mvnw verify -Pplatforms -->
       <id>platforms</id>
       <modules>
+        <module>integrations/tests/spring-boot-4</module>
         <module>integrations/tests/spring-boot-4/4.0</module>
         <module>integrations/tests/spring-boot-4/4.2</module>
         <module>integrations/tests/eureka-migration</module>

@@ -179,38 +179,7 @@
 
   <profiles>
     <profile>
-      <!-- The long tests start hundreds of JVMs. With archives of classes, each needs about 40 % less processor time. -->
-      <id>gate</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>class-archives</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <!-- Like the tests, with the JDK that the launcher finds. -->
-                  <executable>env</executable>
-                  <arguments>
-                    <argument>-u</argument>
-                    <argument>JAVA_HOME</argument>
-                    <argument>${project.build.directory}/muster-${project.version}/bin/muster</argument>
-                    <argument>archive</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Packages for operating systems, see docs/PACKAGES.md: ./mvnw -Dquick -DskipTests -Ppackages package -pl deploy -am -->
+      <!-- Packages for operating systems, see docs/PACKAGES.md: ./mvnw -DskipTests -Ppackages package -pl deploy -am -->
       <id>packages</id>
       <dependencies>
         <dependency>

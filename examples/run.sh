@@ -6,7 +6,7 @@ cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")"
 port=${1:-8080}
 
 if [[ ! -e target/run.classpath ]]; then
-  ../mvnw --file .. -Dquick -DskipTests --projects examples,deploy --also-make package
+  ../mvnw --file .. -Papplications -DskipTests --projects examples,deploy --also-make package
 fi
 if [[ -z ${MUSTER_ENDPOINTS:-} ]]; then
   ../deploy/cluster.sh up

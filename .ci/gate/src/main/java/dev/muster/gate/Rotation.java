@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.gate;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/** Spreads suites over the days, so that each day has about the same work. Immutable. */
+final class Rotation {
+    /** The number of days after which all repeats. The period of each suite divides it. */
+    static final int DAYS = 90;
+
+    private final Map<Suite, Integer> firstDay = new HashMap<>();
+
+    /** Gives each suite the days with the least work so far. Frequent and long suites choose first. */
+    Rotation(List<Suite> suites) {
+        int[] work = new int[DAYS];
+        Comparator<Suite> order = Comparator.comparingInt(Suite::days).thenComparingInt(suite -> -suite.seconds());
+        for (Suite suite : suites.stream().sorted(order).toList()) {
+            int first = IntStream.range(0, suite.days())
+                    .boxed()
+                    .min(Comparator.comparingInt(start ->
+                            days(suite, start).map(day -> work[day]).max().orElseThrow()))
+                    .orElseThrow();
+            days(suite, first).forEach(day -> work[day] += suite.seconds());
+            firstDay.put(suite, first);
+        }
+    }
+
+    /** Returns 0 if the suite is due on this day. */
+    int daysSinceDue(Suite suite, long day) {
+        return Math.floorMod(day - Objects.requireNonNull(firstDay.get(suite)), suite.days());
+    }
+
+    private static IntStream days(Suite suite, int first) {
+        return IntStream.iterate(first, day -> day < DAYS, day -> day + suite.days());
+    }
+}

@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The program behind {@code .ci/run}. {@link dev.muster.gate.Gate} has the order of the steps. It uses only the JDK, because it
+ * is compiled before Maven has run.
+ */
+@NullMarked
+package dev.muster.gate;
+
+import org.jspecify.annotations.NullMarked;
