@@ -18,7 +18,7 @@ eureka=$PWD/benchmarks/eureka/target
 unset "${!MUSTER_@}" JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS
 
 echo "Building" >&2
-./mvnw --quiet -Pbenchmarks -Dquick -DskipTests --projects benchmarks/suite,benchmarks/eureka --also-make package >&2
+./mvnw --quiet -Pbenchmarks -DskipTests --projects benchmarks/suite,benchmarks/eureka --also-make package >&2
 distributions=("$PWD"/deploy/target/muster-*/)
 if has --previous; then
   echo "Building the previous release, unless it exists already" >&2

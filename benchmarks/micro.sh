@@ -8,5 +8,5 @@ cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/.."
 
 folder=$PWD/benchmarks/suite/target
 echo "Building" >&2
-./mvnw --quiet -Pbenchmarks -Dquick -DskipTests --projects benchmarks/suite --also-make package >&2
+./mvnw --quiet -Pbenchmarks -DskipTests --projects benchmarks/suite --also-make package >&2
 exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -cp "$folder/classes:$(cat "$folder/run.classpath")" org.openjdk.jmh.Main "$@"

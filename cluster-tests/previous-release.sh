@@ -32,6 +32,7 @@ if [ ! -d "$distribution" ]; then
     trap 'rm -rf "$work"' EXIT
     git archive --output="$work/sources.tar" "$commit"
     tar -xf "$work/sources.tar" -C "$work"
+    # Releases up to 0.3.0 run their checks unless they get -Dquick.
     if ! (cd "$work" && ./mvnw -Dquick -Dmaven.test.skip -T 2 --projects deploy --also-make package 9>&-) \
         >"$builds/$commit.log" 2>&1; then
         echo "previous-release: the build of commit $commit failed, see $builds/$commit.log" >&2

@@ -302,7 +302,7 @@ END
 
 # The logs for the tests in registry-core. They are recorded with the code of this checkout.
 record_core_logs() {
-  (cd "$here/.." && ./mvnw -q -Dquick -pl registry-core -am test -Dtest=LogRecorderTest \
+  (cd "$here/.." && ./mvnw -q -pl registry-core -am test -Dtest=LogRecorderTest \
     -Dsurefire.failIfNoSpecifiedTests=false \
     -Dmuster.compatibility.record="src/test/resources/compatibility/${into##*/}")
 }

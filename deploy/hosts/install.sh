@@ -13,7 +13,7 @@ find_distribution() {
     if [[ -d $folder/lib && (-z $distribution || $folder -nt $distribution) ]]; then distribution=$folder; fi
   done
   [[ -n $distribution ]] ||
-    fail "there is no distribution in $here/target; run: (cd '${here%/*}' && ./mvnw -Dquick -DskipTests package)"
+    fail "there is no distribution in $here/target; run: (cd '${here%/*}' && ./mvnw -DskipTests package)"
   release=${distribution##*/}
   if [[ $release != muster-* ]]; then # The folder of a package.
     release=$(basename -- "$distribution"/lib/registry-server-[0-9]*.jar .jar)

@@ -59,7 +59,7 @@ final class ConsoleLines implements AutoCloseable {
         Optional<Path> distribution = distribution();
         assumeTrue(
                 distribution.isPresent(),
-                "the distribution is not built; ./mvnw verify does that before, ./mvnw -Dquick -DskipTests package too");
+                "the distribution is not built; ./mvnw verify does that before, ./mvnw -DskipTests package too");
         Files.createDirectories(folder.resolve("deploy"));
         for (String script : List.of("muster", "cluster.sh", "quickstart.sh")) {
             Files.copy(

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  * Records the logs that {@link RecordedLogTest} replays, once for each release and with the code of that release:
  *
  * <pre>
- *   ./mvnw -Dquick -pl registry-core -am test -Dtest=LogRecorderTest -Dsurefire.failIfNoSpecifiedTests=false \
+ *   ./mvnw -pl registry-core -am test -Dtest=LogRecorderTest -Dsurefire.failIfNoSpecifiedTests=false \
  *       -Dmuster.compatibility.record=FOLDER
  * </pre>
  *
