@@ -10,6 +10,7 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class BenchCommandTest {
@@ -34,6 +35,7 @@ final class BenchCommandTest {
                 .allMatch(LookupQuery.class::isInstance);
     }
 
+    @Tag("long")
     @Test
     void newInstancesAreRegisteredOnceAndRemoved() {
         Run run = shell.run("bench", "--work", "register-new", "--time", "1m", "-w", "json");

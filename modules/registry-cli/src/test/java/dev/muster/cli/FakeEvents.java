@@ -34,7 +34,6 @@ public final class FakeEvents implements EventLog {
     public final List<EventQuery> queries = new ArrayList<>();
     public final CompletableFuture<Consumer<RegistryEvent>> listener = new CompletableFuture<>();
     public final CompletableFuture<Void> ended = new CompletableFuture<>();
-    public volatile boolean closed;
 
     /** Adds an event outside any session. Each event has its own revision, one second after the previous one. */
     public RegistryEvent add(EventType type, String id, InstanceStatus status, long lease, String cause) {
@@ -138,8 +137,6 @@ public final class FakeEvents implements EventLog {
         }
 
         @Override
-        public void close() {
-            closed = true;
-        }
+        public void close() {}
     }
 }

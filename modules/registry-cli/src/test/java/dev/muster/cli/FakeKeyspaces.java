@@ -27,10 +27,18 @@ public final class FakeKeyspaces implements Keyspaces {
 
     @Override
     public KeyspaceInfo create(KeyspaceSpec spec) {
-        requests.add(spec);
-        Key max = spec.max().orElse(new Key(0, -1));
         return new KeyspaceInfo(
-                spec.name(), spec.width(), spec.start(), max, Optional.of(spec.start()), false, 0, 0, 0, 0, 0);
+                spec.name(),
+                spec.width(),
+                spec.start(),
+                new Key(0, -1),
+                Optional.of(spec.start()),
+                false,
+                0,
+                0,
+                0,
+                0,
+                0);
     }
 
     @Override
@@ -64,7 +72,6 @@ public final class FakeKeyspaces implements Keyspaces {
 
             @Override
             public KeySet nextSet(int size) {
-                requests.add(name + " " + size);
                 KeySet set = new KeySet(Key.of(first), size);
                 first += step;
                 return set;

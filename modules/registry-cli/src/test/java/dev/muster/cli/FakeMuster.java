@@ -33,15 +33,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A client with the answers that a test sets. Records all requests. Supports one command at a time. */
+/**
+ * A client with the answers that a test sets, for what a {@link TestRegistry} cannot do: several nodes, older releases, failures
+ * at a chosen moment, and fixed times. Records all requests. Supports one command at a time.
+ */
 public final class FakeMuster implements MusterClient {
     public final FakeCluster cluster = new FakeCluster();
-    public final FakeAccess access = new FakeAccess();
     public final FakeKeyspaces keyspaces = new FakeKeyspaces();
     public final FakeEvents events = new FakeEvents();
-    public final FakeView view = new FakeView();
     public final CompletableFuture<FakeRegistration> registration = new CompletableFuture<>();
-    public final List<ServiceSummary> services = new ArrayList<>();
     public final List<Object> asked = Collections.synchronizedList(new ArrayList<>());
     public volatile LookupResult lookup = new LookupResult(FakeCluster.POSITION, Duration.ZERO, List.of(), false, 0, 0);
 
@@ -121,20 +121,19 @@ public final class FakeMuster implements MusterClient {
 
     @Override
     public ServiceView view(String namespace, String service) {
-        ask(service);
-        return view;
+        throw new UnsupportedOperationException();
     }
 
     @Override
     public Stream<ServiceSummary> services(String namespace, Consistency consistency) {
         ask(namespace + " " + consistency);
-        return services.stream();
+        return Stream.of();
     }
 
     @Override
     public Stream<ServiceSummary> services(String namespace, Consistency consistency, Moment moment) {
         ask(namespace + " " + consistency + " " + moment);
-        return services.stream();
+        return Stream.of();
     }
 
     @Override
@@ -191,7 +190,7 @@ public final class FakeMuster implements MusterClient {
 
     @Override
     public AccessAdmin access() {
-        return access;
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -2,6 +2,7 @@
 package dev.muster.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.context.ExitCode;
@@ -13,40 +14,43 @@ import dev.muster.client.LedgerRange;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class KeysCommandTest {
     private static final Instant NOON = Instant.parse("2026-03-01T12:00:00.250Z");
 
-    private final Shell shell = new Shell();
+    @RegisterExtension
+    private final TestRegistry registry = TestRegistry.own();
+
+    private final Shell shell = registry.shell();
 
     @Test
     void aKeyspaceIsCreatedAsItWasSaid() {
         Run run = shell.run("keys", "create", "invoice", "--width", "64", "--start", "1000", "--max", "0xffff");
         assertThat(run.data()).isEqualTo("keyspace invoice: 64 bits, from 1000 to 65535\n");
         shell.run("keys", "create", "order");
-        assertThat(shell.muster.keyspaces.requests)
-                .containsExactly(
-                        KeyspaceSpec.of("invoice")
-                                .width(64)
-                                .start(Key.of(1_000))
-                                .max(Key.of(65_535)),
-                        KeyspaceSpec.of("order"));
-        assertThat(shell.run("keys", "create", "order", "--max", "9", "-w", "simple")
+        assertThat(shell.run("keys", "create", "ticket", "--max", "9", "-w", "simple")
                         .data())
-                .isEqualTo("order\t63\t1\t9\n");
+                .isEqualTo("ticket\t63\t1\t9\n");
+        assertThat(registry.client.keyspaces().list())
+                .extracting(KeyspaceInfo::name, KeyspaceInfo::width, KeyspaceInfo::start, KeyspaceInfo::max)
+                .containsExactly(
+                        tuple("invoice", 64, Key.of(1_000), Key.of(65_535)),
+                        tuple("order", 63, Key.of(1), Key.of(Long.MAX_VALUE)),
+                        tuple("ticket", 63, Key.of(1), Key.of(9)));
         assertThat(shell.run("keys", "create", "order", "--start", "many").talk())
                 .contains("many (expected: a number in decimal, or in hexadecimal after 0x)");
     }
 
     @Test
     void keyspacesAreListedInEachFormat() {
-        shell.muster.keyspaces.infos.add(invoice());
+        createInvoice();
+        shell.run("keys", "next", "invoice", "--count", "70");
         assertThat(shell.run("keys", "ls").data()).isEqualTo("""
                 KEYSPACE  BITS  NEXT    MAX  HELD  ISSUED  RETURNED  LOST
-                invoice     63   111  99999    10      70        20    10
+                invoice     63    71  99999     0      70         0     0
                 """);
-        assertThat(shell.run("keys", "ls", "-w", "simple").data())
-                .isEqualTo("invoice\t63\t111\t99999\t10\t70\t20\t10\t\n");
+        assertThat(shell.run("keys", "ls", "-w", "simple").data()).isEqualTo("invoice\t63\t71\t99999\t0\t70\t0\t0\t\n");
         assertThat(shell.run("keys", "ls", "-w", "json").data()).isEqualTo("""
                 {
                   "keyspaces": [
@@ -55,12 +59,12 @@ final class KeysCommandTest {
                       "width": 63,
                       "start": "1",
                       "max": "99999",
-                      "next": "111",
+                      "next": "71",
                       "closed": false,
-                      "held": 10,
+                      "held": 0,
                       "issued": 70,
-                      "returned": 20,
-                      "lost": 10,
+                      "returned": 0,
+                      "lost": 0,
                       "summarised": 0
                     }
                   ]
@@ -68,33 +72,35 @@ final class KeysCommandTest {
                 """);
     }
 
+    /** Only a restore closes a keyspace, and the test server has none. */
     @Test
     void aClosedKeyspaceGoesOnOnlyWithAYesAfterTheJumpWasShown() {
-        shell.muster.keyspaces.infos.add(closed());
+        Shell restored = new Shell();
+        restored.muster.keyspaces.infos.add(closed());
 
-        Run dry = shell.run("keys", "resume", "invoice", "--from", "1000");
+        Run dry = restored.run("keys", "resume", "invoice", "--from", "1000");
         assertThat(dry.exitCode()).isZero();
         assertThat(dry.data())
                 .isEqualTo(
                         "keyspace invoice would continue with 1000; 111 was next in the backup, 889 numbers between are"
                                 + " lost\n");
         assertThat(dry.talk()).isEqualTo("nothing was changed: repeat the command with --yes\n");
-        assertThat(shell.muster.keyspaces.requests).isEmpty();
+        assertThat(restored.muster.keyspaces.requests).isEmpty();
 
-        Run done = shell.run("keys", "resume", "invoice", "--from", "1000", "--yes");
+        Run done = restored.run("keys", "resume", "invoice", "--from", "1000", "--yes");
         assertThat(done.data()).startsWith("keyspace invoice continues with 1000; ");
-        assertThat(shell.muster.keyspaces.requests).containsExactly("invoice from 1000");
+        assertThat(restored.muster.keyspaces.requests).containsExactly("invoice from 1000");
 
-        assertThat(shell.run("keys", "resume", "invoice", "--from", "110", "--yes")
+        assertThat(restored.run("keys", "resume", "invoice", "--from", "110", "--yes")
                         .talk())
                 .contains("--from: 110 (expected: 111 or higher");
-        assertThat(shell.run("keys", "resume", "order", "--from", "1").exitCode())
+        assertThat(restored.run("keys", "resume", "order", "--from", "1").exitCode())
                 .isEqualTo(ExitCode.REFUSED.number());
-        shell.muster.keyspaces.infos.set(0, invoice());
-        assertThat(shell.run("keys", "resume", "invoice", "--from", "1000", "--yes")
+        restored.muster.keyspaces.infos.set(0, invoice());
+        assertThat(restored.run("keys", "resume", "invoice", "--from", "1000", "--yes")
                         .talk())
                 .contains("not closed");
-        assertThat(shell.muster.keyspaces.requests).hasSize(1);
+        assertThat(restored.muster.keyspaces.requests).hasSize(1);
     }
 
     private static KeyspaceInfo closed() {
@@ -111,44 +117,49 @@ final class KeysCommandTest {
 
     @Test
     void numbersAreShownByTheirEndsOrOneByOne() {
-        assertThat(shell.run("keys", "next", "invoice", "--count", "3").data()).isEqualTo("7 9\n");
+        createInvoice();
+        assertThat(shell.run("keys", "next", "invoice", "--count", "3").data()).isEqualTo("1 3\n");
         assertThat(shell.run("keys", "next", "invoice", "--count", "2", "--each")
                         .data())
-                .isEqualTo("7\n8\n");
-        assertThat(shell.run("keys", "next", "invoice", "-w", "simple").data()).isEqualTo("7\t7\n");
+                .isEqualTo("4\n5\n");
+        assertThat(shell.run("keys", "next", "invoice", "-w", "simple").data()).isEqualTo("6\t6\n");
         assertThat(shell.run("keys", "next", "invoice", "--count", "3", "--each", "-w", "simple")
                         .data())
                 .isEqualTo("7\n8\n9\n");
         assertThat(shell.run("keys", "next", "invoice", "--count", "2", "--each", "-w", "json")
                         .data())
                 .isEqualTo("""
-                        {"number":"7","hex":"00000000000000000000000000000007"}
-                        {"number":"8","hex":"00000000000000000000000000000008"}
+                        {"number":"10","hex":"0000000000000000000000000000000a"}
+                        {"number":"11","hex":"0000000000000000000000000000000b"}
                         """);
-        assertThat(shell.muster.keyspaces.requests)
-                .containsExactly("invoice 3", "invoice 2", "invoice 1", "invoice 3", "invoice 2");
     }
 
+    /** Numbers are lost only with a session, and the times have to be known. */
     @Test
     void theLedgerIsShownWithItsSum() {
-        shell.muster.keyspaces.infos.add(invoice());
-        shell.muster.keyspaces.ranges.add(
+        Shell fixed = new Shell();
+        fixed.muster.keyspaces.infos.add(invoice());
+        fixed.muster.keyspaces.ranges.add(
                 new LedgerRange(Key.of(1), Key.of(70), KeyStatus.ISSUED, 0, "10.0.0.9", 12, NOON, NOON));
-        shell.muster.keyspaces.ranges.add(
+        fixed.muster.keyspaces.ranges.add(
                 new LedgerRange(Key.of(71), Key.of(80), KeyStatus.LOST, 4, "orders", 13, NOON, NOON.plusSeconds(9)));
-        Run run = shell.run("keys", "ledger", "invoice", "--since", "2026-03-01T00:00:00Z");
+        Run run = fixed.run("keys", "ledger", "invoice", "--since", "2026-03-01T00:00:00Z");
         assertThat(run.data()).isEqualTo("""
                 FIRST  LAST  STATUS  OWNER     SESSION  REVISION  ISSUED                CHANGED
                     1    70  issued  10.0.0.9        -        12  2026-03-01T12:00:00Z  2026-03-01T12:00:00Z
                    71    80  lost    orders          4        13  2026-03-01T12:00:00Z  2026-03-01T12:00:09Z
                 """);
         assertThat(run.talk()).isEqualTo("invoice: 110 handed out: 10 held, 70 issued, 20 returned, 10 lost\n");
-        assertThat(shell.muster.keyspaces.requests).containsExactly("invoice 2026-03-01T00:00:00Z");
-        assertThat(shell.run("keys", "ledger", "invoice", "-w", "json").data())
+        assertThat(fixed.muster.keyspaces.requests).containsExactly("invoice 2026-03-01T00:00:00Z");
+        assertThat(fixed.run("keys", "ledger", "invoice", "-w", "json").data())
                 .contains("\"first\": \"71\"", "\"status\": \"lost\"", "\"lost\": 10");
-        assertThat(shell.run("keys", "ledger", "invoice", "--since", "yesterday")
+        assertThat(fixed.run("keys", "ledger", "invoice", "--since", "yesterday")
                         .talk())
                 .contains("yesterday (expected: ");
+    }
+
+    private void createInvoice() {
+        registry.client.keyspaces().create(KeyspaceSpec.of("invoice").max(Key.of(99_999)));
     }
 
     private static KeyspaceInfo invoice() {

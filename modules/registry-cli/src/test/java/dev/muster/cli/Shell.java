@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import dev.muster.cli.context.Connector;
 import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Console;
@@ -8,11 +11,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs commands for a test, with a fake client and its own environment variables, and captures the output. Not
- * thread-safe.
+ * Runs commands for a test, with its own environment variables, and captures the output. The shell of a {@link TestRegistry}
+ * uses a real server; any other one uses {@link #muster}. Not thread-safe.
  */
 public final class Shell {
     public final FakeMuster muster = new FakeMuster();
@@ -43,6 +47,18 @@ public final class Shell {
         Console console = new Console(new PrintWriter(data), new PrintWriter(talk));
         int exitCode = run(console, arguments);
         return new Run(exitCode, data.toString(), talk.toString());
+    }
+
+    /** Starts a command that runs until it is stopped. */
+    public CompletableFuture<Run> start(String... arguments) {
+        data.getBuffer().setLength(0);
+        talk.getBuffer().setLength(0);
+        return CompletableFuture.supplyAsync(() -> run(arguments), task -> new Thread(task, "command").start());
+    }
+
+    /** Waits until the running command has printed this text on standard error. */
+    public void awaitTalk(String text) {
+        await().untilAsserted(() -> assertThat(talk.toString()).contains(text));
     }
 
     /**

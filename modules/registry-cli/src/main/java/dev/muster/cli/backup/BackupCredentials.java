@@ -6,6 +6,7 @@ import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.client.AccessAdmin;
 import dev.muster.client.AccessList;
+import dev.muster.client.Credential;
 import dev.muster.client.Permission;
 import dev.muster.client.Principal;
 import dev.muster.config.FileProblem;
@@ -30,12 +31,21 @@ final class BackupCredentials {
      */
     static void create(AccessAdmin access, Instant now, Path token) {
         List<String> roles = List.of(NAME);
-        access.list().principals().stream()
+        Optional<Principal> existing = access.list().principals().stream()
                 .filter(principal -> principal.name().equals(NAME))
-                .findFirst()
-                .ifPresentOrElse(
-                        existing -> checkRoles(existing.roles(), roles), () -> access.setPrincipal(NAME, roles));
-        TokenWriter.create(access, NAME, TokenWriter.name(now), Optional.empty(), token);
+                .findFirst();
+        existing.ifPresentOrElse(
+                principal -> checkRoles(principal.roles(), roles), () -> access.setPrincipal(NAME, roles));
+        List<String> taken = existing.stream()
+                .flatMap(principal -> principal.credentials().stream())
+                .map(Credential::id)
+                .toList();
+        // A script can schedule several folders within one second.
+        String id = TokenWriter.name(now);
+        for (int number = 2; taken.contains(id); number++) {
+            id = TokenWriter.name(now) + "-" + number;
+        }
+        TokenWriter.create(access, NAME, id, Optional.empty(), token);
     }
 
     /**

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,7 @@ final class BackupCommandTest {
     }
 
     /** Standard output is named by a link in a temporary folder, so that the test is safe with any release. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"-", "stdout"})
     void standardOutputHasTheBackupAndNothingElse(String target) throws IOException, InterruptedException {
@@ -126,6 +128,7 @@ final class BackupCommandTest {
         Path messages = folder.resolve("messages");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
                         SavedBackup.class.getName(),

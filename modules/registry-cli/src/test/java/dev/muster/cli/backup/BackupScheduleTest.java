@@ -3,52 +3,81 @@ package dev.muster.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.cli.FakeAccess;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
+import dev.muster.cli.TestRegistry;
+import dev.muster.cli.context.Connector;
 import dev.muster.cli.context.ExitCode;
+import dev.muster.client.AccessAdmin;
 import dev.muster.client.AccessRole;
 import dev.muster.client.AccessRule;
-import dev.muster.client.Credential;
 import dev.muster.client.Permission;
 import dev.muster.client.Principal;
+import dev.muster.config.Endpoints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 final class BackupScheduleTest {
     @TempDir
     private Path folder;
 
-    private final Shell shell = new Shell();
+    @RegisterExtension
+    private final TestRegistry registry = TestRegistry.own();
+
+    private final Shell shell = registry.shell();
+
+    /** The test server has no TLS, and one address. The command only copies these settings into the manifest. */
+    @BeforeEach
+    void connectToTheTestServer() {
+        Endpoints server = new Endpoints(List.of(registry.server.endpoint()), "the test");
+        shell.connector = (settings, ttl) ->
+                Connector.connectToRegistry(settings.with(server, false).with(Optional.empty()), ttl);
+    }
 
     @Test
     void thePrincipalIsCreatedOnceAndGetsATokenEachTime() {
         assertThat(schedule(folder, "first").exitCode()).isZero();
         assertThat(schedule(folder, "second").exitCode()).isZero();
 
-        assertThat(shell.muster.access.principals)
-                .containsExactly(new Principal("backup", List.of("backup"), List.of()));
-        assertThat(shell.muster.access.tokens).containsExactly("backup", "backup");
-        assertThat(folder.resolve("second")).hasContent(FakeAccess.TOKEN);
+        assertThat(principal().orElseThrow().roles()).containsExactly("backup");
+        assertThat(principal().orElseThrow().credentials()).hasSize(2);
+        restrictAccess();
+        String token = folder.resolve("second").toString();
+        assertThat(shell.run("backup", "save", folder + "/saved", "--token-file", token)
+                        .exitCode())
+                .isZero();
+        assertThat(shell.run("access", "ls", "--token-file", token).talk()).contains("[PERMISSION_DENIED]");
+    }
+
+    @Test
+    void tokensOfTheSameSecondGetDifferentIds() {
+        Instant now = Instant.now();
+        BackupCredentials.create(registry.client.access(), now, folder.resolve("first"));
+        BackupCredentials.create(registry.client.access(), now, folder.resolve("second"));
+
+        assertThat(principal().orElseThrow().credentials()).hasSize(2);
     }
 
     @Test
     void aPrincipalThatMayDoMoreGetsNoToken() {
-        shell.muster.access.setPrincipal("backup", List.of("backup", "operator"));
+        registry.client.access().setPrincipal("backup", List.of("backup", "operator"));
 
         Run refused = schedule(folder, "token");
 
         assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED.number());
         assertThat(refused.data()).isEmpty();
         assertThat(refused.talk()).contains("backup, operator", "'muster access grant backup backup'");
-        assertThat(shell.muster.access.tokens).isEmpty();
+        assertThat(principal().orElseThrow().credentials()).isEmpty();
         assertThat(folder.resolve("token")).doesNotExist();
     }
 
@@ -58,10 +87,10 @@ final class BackupScheduleTest {
         assertThat(shell.run("tls", "init", "--nodes", "n1=127.0.0.1", "--dir", tls.toString())
                         .exitCode())
                 .isZero();
-        shell.muster.access.roles.add(
-                new AccessRole("boss", List.of(new AccessRule(Set.of(Permission.OPERATE), "*", "*"))));
-        shell.muster.access.principals.add(new Principal(
-                "alice", List.of("boss"), List.of(new Credential("c", Optional.of("operator"), Optional.empty()))));
+        AccessAdmin access = registry.client.access();
+        access.setRole(new AccessRole("boss", List.of(new AccessRule(Set.of(Permission.OPERATE), "*", "*"))));
+        access.setPrincipal("alice", List.of("boss"));
+        access.addCertificate("alice", "operator");
         shell.environment.put("MUSTER_CACERT", tls + "/ca.pem");
         shell.environment.put("MUSTER_CERT", tls + "/operator.pem");
         shell.environment.put("MUSTER_KEY", tls + "/operator-key.pem");
@@ -71,7 +100,7 @@ final class BackupScheduleTest {
         assertThat(refused.exitCode()).isEqualTo(ExitCode.REFUSED.number());
         assertThat(refused.data()).isEmpty();
         assertThat(refused.talk()).contains("operator.pem", "principal alice", "--token-file");
-        assertThat(shell.muster.access.tokens).isEmpty();
+        assertThat(principal()).isEmpty();
 
         shell.environment.put("MUSTER_CERT", tls + "/n1.pem");
         shell.environment.put("MUSTER_KEY", tls + "/n1-key.pem");
@@ -80,9 +109,9 @@ final class BackupScheduleTest {
 
     @Test
     void openAccessIsMentioned() {
-        assertThat(schedule(folder, "first").talk()).doesNotContain("warning");
-        shell.muster.access.open = true;
-        assertThat(schedule(folder, "second").talk()).contains("warning: access is open", "'muster access restrict'");
+        assertThat(schedule(folder, "first").talk()).contains("warning: access is open", "'muster access restrict'");
+        restrictAccess();
+        assertThat(schedule(folder, "second").talk()).startsWith("next: ");
     }
 
     @Test
@@ -118,6 +147,20 @@ final class BackupScheduleTest {
         assertThat(refused.exitCode()).isEqualTo(ExitCode.INVALID.number());
         assertThat(refused.talk()).contains("${host}: contains ${");
         assertThat(folder.resolve("other")).doesNotExist();
+    }
+
+    private Optional<Principal> principal() {
+        return registry.client.access().list().principals().stream()
+                .filter(principal -> principal.name().equals("backup"))
+                .findFirst();
+    }
+
+    private void restrictAccess() {
+        registry.client.access().setPrincipal("alice", List.of("operator"));
+        shell.environment.put("MUSTER_TOKEN", registry.client.access().createToken("alice", "t", Optional.empty()));
+        assertThat(shell.run("access", "restrict").exitCode())
+                .as(shell.talk::toString)
+                .isZero();
     }
 
     private Run schedule(Path backups, String token, String... options) {

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -262,6 +263,7 @@ final class RegularBackupsTest {
     }
 
     /** A limit for the size of files stands for the full disk, because it needs no root. */
+    @Tag("long")
     @Test
     void aFullDiskIsReported() throws IOException {
         Process process = new ProcessBuilder(

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.cli.FakeMuster;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
+import dev.muster.cli.TestRegistry;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
+import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.MusterException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -109,13 +112,20 @@ final class EventsCommandTest {
 
     @Test
     void tailPrintsEventsUntilThereAreEnough() {
-        CompletableFuture<Run> running = tail("--count", "2", "-w", "simple");
-        var listener = shell.muster.events.listener.join();
-        shell.muster.events.all.forEach(listener);
-        assertThat(running.join().data().lines()).hasSize(2);
-        assertThat(running.join().talk()).contains("waiting for events");
-        assertThat(shell.muster.events.closed).isTrue();
-        assertThat(shell.muster.events.queries).containsExactly(EventQuery.all());
+        try (TestRegistry registry = TestRegistry.shared()) {
+            Shell real = registry.shell();
+            registry.client.events().append("deployed", "before", Optional.of(InstanceKey.of("orders", "a")));
+            CompletableFuture<Run> running =
+                    real.start("events", "tail", "--service", "orders", "--count", "2", "-w", "simple");
+            real.awaitTalk("waiting for events");
+            for (String text : List.of("first", "second", "third")) {
+                registry.client.events().append("deployed", text, Optional.of(InstanceKey.of("orders", "a")));
+            }
+            assertThat(running.join().data().lines())
+                    .satisfiesExactly(
+                            line -> assertThat(line).endsWith("first"),
+                            line -> assertThat(line).endsWith("second"));
+        }
     }
 
     @Test

@@ -2,13 +2,17 @@
 package dev.muster.cli.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.muster.cli.FakeMuster;
 import dev.muster.cli.FakeRegistration;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
+import dev.muster.cli.TestRegistry;
+import dev.muster.client.Change;
 import dev.muster.client.MusterException;
 import dev.muster.client.Registration.State;
+import dev.muster.client.ServiceInstance;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -16,28 +20,31 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(30)
 final class HoldTest {
     private static final String NOT_CONFIRMED = "no node has confirmed the deregistration of default/orders/orders-1;"
             + " the instance is removed at the latest when its lease expires\n";
 
+    @RegisterExtension
+    private final TestRegistry registry = TestRegistry.shared();
+
+    private final String key = registry.namespace + "/orders/orders-1";
+    private final Shell real = registry.shell();
+    /** For failures at a chosen moment. */
     private final Shell shell = new Shell();
 
     @Test
     void heldInstanceIsDeregisteredWhenTheUserEndsIt() {
-        CompletableFuture<Run> running = hold("--ttl", "3s");
-        FakeRegistration registration = registered();
-        assertThat(registration.closed).isFalse();
-        shell.stop.request();
+        CompletableFuture<Run> running = holdReally();
+        long incarnation = incarnation();
+        real.stop.request();
         Run run = running.join();
-        assertThat(registration.closed).isTrue();
+        assertThat(registry.client.lookup("orders").instances()).isEmpty();
         assertThat(run.exitCode()).isZero();
-        assertThat(run.data()).isEqualTo("registered default/orders/orders-1: incarnation 17\n");
-        assertThat(run.talk())
-                .isEqualTo("holding default/orders/orders-1 until Ctrl-C\nderegistered default/orders/orders-1\n");
-        assertThat(shell.muster.sessionTtl).isEqualTo(Duration.ofSeconds(3));
-        assertThat(shell.muster.closed).isTrue();
+        assertThat(run.data()).isEqualTo("registered " + key + ": incarnation " + incarnation + "\n");
+        assertThat(run.talk()).isEqualTo("holding " + key + " until Ctrl-C\nderegistered " + key + "\n");
     }
 
     @Test
@@ -89,11 +96,12 @@ final class HoldTest {
 
     @Test
     void lossAndReturnIsToldAndHeldOn() {
-        CompletableFuture<Run> running = hold();
+        CompletableFuture<Run> running = hold("--ttl", "3s");
         FakeRegistration registration = registered();
         registration.become(State.REGISTERING);
         registration.become(State.REGISTERED);
         assertThat(running).isNotDone();
+        assertThat(shell.muster.sessionTtl).isEqualTo(Duration.ofSeconds(3));
         shell.stop.request();
         assertThat(running.join().talk()).contains("""
                         default/orders/orders-1 is not registered any more; registering it again
@@ -103,19 +111,33 @@ final class HoldTest {
 
     @Test
     void fencedInstanceEndsTheCommand() {
-        CompletableFuture<Run> running = hold();
-        registered().become(State.FENCED);
+        CompletableFuture<Run> running = holdReally();
+        registry.client.writeDirect(
+                Change.register(ServiceInstance.of("orders", "orders-1").endpoint("grpc", "h", 2)));
         Run run = running.join();
         assertThat(run.exitCode()).isEqualTo(4);
         assertThat(run.talk())
-                .endsWith("default/orders/orders-1 was registered by another process, which has replaced this one:"
+                .endsWith(key + " was registered by another process, which has replaced this one:"
                         + " stop the program behind this one [FENCED]\n");
     }
 
-    private CompletableFuture<Run> hold(String... more) {
+    private static String[] line(String... more) {
         String[] line = {"services", "register", "orders/orders-1", "--endpoint", "grpc://h:1", "--hold"};
-        String[] all = Stream.concat(Arrays.stream(line), Arrays.stream(more)).toArray(String[]::new);
-        return CompletableFuture.supplyAsync(() -> shell.run(all)).orTimeout(20, TimeUnit.SECONDS);
+        return Stream.concat(Arrays.stream(line), Arrays.stream(more)).toArray(String[]::new);
+    }
+
+    private CompletableFuture<Run> hold(String... more) {
+        return shell.start(line(more));
+    }
+
+    private CompletableFuture<Run> holdReally(String... more) {
+        CompletableFuture<Run> running = real.start(line(more));
+        await().until(() -> !real.data.toString().isEmpty());
+        return running;
+    }
+
+    private long incarnation() {
+        return registry.client.lookup("orders").instances().get(0).listing().incarnation();
     }
 
     private FakeRegistration registered() {

@@ -7,7 +7,9 @@ import dev.muster.cli.FakeCluster;
 import dev.muster.cli.FakeMuster;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
+import dev.muster.cli.TestRegistry;
 import dev.muster.cli.context.ExitCode;
+import dev.muster.client.Change;
 import dev.muster.client.Consistency;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceStatus;
@@ -17,11 +19,11 @@ import dev.muster.client.LookupResult;
 import dev.muster.client.Moment;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
-import dev.muster.client.ServiceSummary;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ServicesReadTest {
@@ -31,30 +33,41 @@ final class ServicesReadTest {
 
     @Test
     void servicesAreListedInEachFormat() {
-        shell.muster.services.add(new ServiceSummary("default", "orders", 3, 2, 0, 812));
-        shell.muster.services.add(new ServiceSummary("prod", "payments-gateway", 12, 12, 1, 99));
-        assertThat(shell.run("services", "ls").data()).isEqualTo("""
-                NAMESPACE  SERVICE           INSTANCES  SERVING  HELD  REVISION
-                default    orders                    3        2     0       812
-                prod       payments-gateway         12       12     1        99
-                """);
-        assertThat(shell.run("services", "ls", "-w", "simple").data())
-                .isEqualTo("default\torders\t3\t2\t0\t812\nprod\tpayments-gateway\t12\t12\t1\t99\n");
-        shell.muster.services.remove(1);
-        assertThat(shell.run("services", "ls", "-w", "json").data()).isEqualTo("""
-                {
-                  "services": [
+        try (TestRegistry registry = TestRegistry.own()) {
+            Shell real = registry.shell();
+            Stream.of(
+                            ordersOne(),
+                            ServiceInstance.of("orders", "orders-2")
+                                    .endpoint("grpc", "h", 1)
+                                    .status(InstanceStatus.DRAINING),
+                            ServiceInstance.of("payments-gateway", "a")
+                                    .namespace("prod")
+                                    .endpoint("grpc", "h", 1))
+                    .forEach(instance -> registry.client.writeDirect(Change.register(instance)));
+            assertThat(real.run("services", "ls").data()).isEqualTo("""
+                    NAMESPACE  SERVICE           INSTANCES  SERVING  HELD  REVISION
+                    default    orders                    2        1     0         3
+                    prod       payments-gateway          1        1     0         4
+                    """);
+            assertThat(real.run("services", "ls", "-w", "simple").data())
+                    .isEqualTo("default\torders\t2\t1\t0\t3\nprod\tpayments-gateway\t1\t1\t0\t4\n");
+            assertThat(real.run("services", "ls", "--namespace", "default", "-w", "json")
+                            .data())
+                    .isEqualTo("""
                     {
-                      "namespace": "default",
-                      "service": "orders",
-                      "instances": 3,
-                      "serving": 2,
-                      "held": 0,
-                      "revision": 812
+                      "services": [
+                        {
+                          "namespace": "default",
+                          "service": "orders",
+                          "instances": 2,
+                          "serving": 1,
+                          "held": 0,
+                          "revision": 3
+                        }
+                      ]
                     }
-                  ]
-                }
-                """);
+                    """);
+        }
     }
 
     @Test

@@ -4,25 +4,32 @@ package dev.muster.cli.services;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.FakeCluster;
-import dev.muster.cli.FakeMuster;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
-import dev.muster.client.Change;
+import dev.muster.cli.TestRegistry;
 import dev.muster.client.Endpoint;
-import dev.muster.client.InstanceKey;
+import dev.muster.client.EventQuery;
 import dev.muster.client.InstanceStatus;
-import dev.muster.client.InstanceUpdate;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.ServiceInstance;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class ServicesWriteTest {
-    private static final InstanceKey KEY = InstanceKey.of("orders", "orders-1");
+    @RegisterExtension
+    private final TestRegistry registry = TestRegistry.shared();
 
-    private final Shell shell = new Shell();
+    private final Shell shell = registry.shell();
+    /** For failures that one node does not have. */
+    private final Shell failing = new Shell();
+
+    private final String key = registry.namespace + "/orders/orders-1";
 
     @Test
     void everythingAnInstanceSaysOfItselfIsRegistered() {
@@ -46,77 +53,89 @@ final class ServicesWriteTest {
                 "note=a=b,c",
                 "--status",
                 "starting");
-        assertThat(shell.muster.asked)
-                .containsExactly(Change.register(ServiceInstance.of(KEY)
+        assertThat(listed())
+                .isEqualTo(ServiceInstance.of("orders", "orders-1")
+                        .namespace(registry.namespace)
+                        .listing(listed().listing())
                         .endpoint(new Endpoint("main", "grpc", "10.0.0.5", 8080))
                         .endpoint(new Endpoint("http", "http", "2001:db8::1", 80))
                         .zone("eu-1")
                         .weight(7)
                         .version("1.4.2")
                         .metadata(Map.of("tier", "gold", "note", "a=b,c"))
-                        .status(InstanceStatus.STARTING)));
+                        .status(InstanceStatus.STARTING));
     }
 
     @Test
     void registrationIsShownInEachFormat() {
-        String[] line = {"services", "register", "orders/orders-1", "--endpoint", "grpc://h:1", "-w", ""};
-        line[6] = "table";
-        assertThat(shell.run(line).data())
-                .isEqualTo("registered default/orders/orders-1: incarnation 17, revision 812\n");
-        line[6] = "simple";
-        assertThat(shell.run(line).data()).isEqualTo("17\t812\n");
-        line[6] = "json";
-        Run run = shell.run(line);
+        assertThat(register("table").data())
+                .isEqualTo("registered %s: incarnation %d, revision %d\n".formatted(key, incarnation(), revision()));
+        assertThat(register("simple").data()).isEqualTo(incarnation() + "\t" + revision() + "\n");
+        Run run = register("json");
         assertThat(run.data()).isEqualTo("""
                 {
-                  "namespace": "default",
+                  "namespace": "%s",
                   "service": "orders",
                   "id": "orders-1",
-                  "revision": 812,
-                  "epochId": "00000000feedbeef",
+                  "revision": %d,
+                  "epochId": "%016x",
                   "epochOrdinal": 1,
-                  "incarnation": 17
+                  "incarnation": %d
                 }
-                """);
+                """.formatted(registry.namespace, revision(), epochId(), incarnation()));
         assertThat(run.exitCode()).isZero();
     }
 
     @Test
     void deregistrationIsShownInEachFormat() {
-        assertThat(shell.run("services", "deregister", "orders/orders-1", "--namespace", "prod")
+        register("table");
+        assertThat(shell.run("services", "deregister", "orders/orders-1").data())
+                .isEqualTo("deregistered " + key + ": revision " + lastEvent() + "\n");
+        register("table");
+        assertThat(shell.run("services", "deregister", "orders/orders-1", "--incarnation", "1")
+                        .exitCode())
+                .isEqualTo(4);
+        assertThat(shell.run(
+                                "services",
+                                "deregister",
+                                "orders/orders-1",
+                                "--incarnation=" + incarnation(),
+                                "-w",
+                                "simple")
                         .data())
-                .isEqualTo("deregistered prod/orders/orders-1: revision 812\n");
-        assertThat(shell.run("services", "deregister", "orders/orders-1", "--incarnation", "17", "-w", "simple")
-                        .data())
-                .isEqualTo("812\n");
+                .isEqualTo(lastEvent() + "\n");
+        register("table");
         assertThat(shell.run("services", "deregister", "orders/orders-1", "-w", "json")
                         .data())
                 .isEqualTo("""
                         {
-                          "namespace": "default",
+                          "namespace": "%s",
                           "service": "orders",
                           "id": "orders-1",
-                          "revision": 812,
-                          "epochId": "00000000feedbeef",
+                          "revision": %d,
+                          "epochId": "%016x",
                           "epochOrdinal": 1
                         }
-                        """);
-        assertThat(shell.muster.asked)
-                .containsExactly(Change.deregister(KEY), new Change.Deregister(KEY, 17), Change.deregister(KEY));
+                        """.formatted(registry.namespace, lastEvent(), epochId()));
+        assertThat(lookup().instances()).isEmpty();
     }
 
     @Test
     void updateChangesOnlyWhatIsGiven() {
-        assertThat(shell.run("services", "update", "orders/orders-1", "--status", "draining")
-                        .data())
-                .isEqualTo("updated default/orders/orders-1: revision 812\n");
-        shell.run("services", "update", "orders/orders-1", "--weight", "0", "--metadata", "a=b", "--if-revision", "9");
-        shell.run("services", "update", "orders/orders-1", "--clear-metadata", "--incarnation", "17");
-        assertThat(shell.muster.asked)
-                .containsExactly(
-                        Change.update(KEY, InstanceUpdate.none().status(InstanceStatus.DRAINING)),
-                        new Change.Update(KEY, InstanceUpdate.none().weight(0).metadata(Map.of("a", "b")), 0, 9),
-                        new Change.Update(KEY, InstanceUpdate.none().metadata(Map.of()), 17, 0));
+        register("table");
+        assertThat(update("--status", "draining").data())
+                .isEqualTo("updated " + key + ": revision " + revision() + "\n");
+        assertThat(listed().weight()).isEqualTo(100);
+
+        assertThat(update("--weight", "0", "--if-revision", "1").talk()).endsWith("[CONFLICT]\n");
+        update("--weight", "0", "--metadata", "a=b", "--if-revision=" + revision());
+        assertThat(listed().metadata()).isEqualTo(Map.of("a", "b"));
+
+        assertThat(update("--clear-metadata", "--incarnation", "1").talk()).endsWith("[CONFLICT]\n");
+        update("--clear-metadata", "--incarnation=" + incarnation());
+        assertThat(listed().metadata()).isEmpty();
+        assertThat(listed().weight()).isZero();
+        assertThat(listed().status()).isEqualTo(InstanceStatus.DRAINING);
     }
 
     @Test
@@ -128,7 +147,6 @@ final class ServicesWriteTest {
         assertThat(shell.run("services", "update", "o/1", "--metadata", "a=b", "--clear-metadata")
                         .exitCode())
                 .isEqualTo(3);
-        assertThat(shell.muster.asked).isEmpty();
     }
 
     @Test
@@ -147,17 +165,16 @@ final class ServicesWriteTest {
 
     @Test
     void refusalIsToldWithItsReason() {
-        shell.muster.refusal = FakeMuster.refused(Reason.NOT_FOUND, "no instance default/orders/orders-1");
-        Run run = shell.run("services", "deregister", "orders/orders-1");
+        Run run = update("--weight", "1");
         assertThat(run.exitCode()).isEqualTo(4);
         assertThat(run.data()).isEmpty();
-        assertThat(run.talk()).isEqualTo("no instance default/orders/orders-1 [NOT_FOUND]\n");
+        assertThat(run.talk()).contains(key).endsWith(" [NOT_FOUND]\n").hasLineCount(1);
     }
 
     @Test
     void unknownFateIsNeverCalledAFailureOnly() {
-        shell.muster.refusal = new MusterException(Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, "the answer was lost");
-        Run run = shell.run("services", "deregister", "orders/orders-1");
+        failing.muster.refusal = new MusterException(Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, "the answer was lost");
+        Run run = failing.run("services", "deregister", "orders/orders-1");
         assertThat(run.exitCode()).isEqualTo(1);
         assertThat(run.talk())
                 .isEqualTo("the answer was lost [UNKNOWN_OUTCOME]; it may have been executed: check with"
@@ -166,9 +183,9 @@ final class ServicesWriteTest {
 
     @Test
     void writeWithoutALeaderSaysWhoIsThere() {
-        shell.muster.refusal = FakeCluster.unavailable("no leader within 5000 ms");
-        shell.muster.cluster.status.add(FakeCluster.follower("b", 7450));
-        Run run = shell.run("services", "deregister", "orders/orders-1");
+        failing.muster.refusal = FakeCluster.unavailable("no leader within 5000 ms");
+        failing.muster.cluster.status.add(FakeCluster.follower("b", 7450));
+        Run run = failing.run("services", "deregister", "orders/orders-1");
         assertThat(run.exitCode()).isEqualTo(2);
         assertThat(run.talk())
                 .isEqualTo(
@@ -177,12 +194,51 @@ final class ServicesWriteTest {
 
     @Test
     void writeWithNobodyThereSaysWhatToDo() {
-        shell.muster.refusal = FakeCluster.unavailable("no leader within 5000 ms");
-        shell.muster.cluster.status.add(FakeCluster.down(7440));
-        Run run = shell.run("services", "deregister", "orders/orders-1", "--endpoints", "127.0.0.1:7440");
+        failing.muster.refusal = FakeCluster.unavailable("no leader within 5000 ms");
+        failing.muster.cluster.status.add(FakeCluster.down(7440));
+        Run run = failing.run("services", "deregister", "orders/orders-1", "--endpoints", "127.0.0.1:7440");
         assertThat(run.exitCode()).isEqualTo(2);
         assertThat(run.talk())
                 .startsWith(
                         "cannot reach any of 127.0.0.1:7440 (--endpoints): connection refused; check that a node runs there");
+    }
+
+    private Run register(String format) {
+        return shell.run("services", "register", "orders/orders-1", "--endpoint", "grpc://h:1", "-w", format);
+    }
+
+    private Run update(String... options) {
+        return shell.run(Stream.concat(Stream.of("services", "update", "orders/orders-1"), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private LookupResult lookup() {
+        return registry.client.lookup(LookupQuery.of("orders").withNotServing());
+    }
+
+    private ServiceInstance listed() {
+        return lookup().instances().get(0);
+    }
+
+    private long incarnation() {
+        return listed().listing().incarnation();
+    }
+
+    private long revision() {
+        return listed().listing().modifyRevision();
+    }
+
+    private long epochId() {
+        return lookup().position().epochId();
+    }
+
+    /** Returns the revision of the last event in the namespace of this test. */
+    private long lastEvent() {
+        return registry.client
+                .events()
+                .list(EventQuery.all().namespace(registry.namespace).newestFirst(true))
+                .findFirst()
+                .orElseThrow()
+                .revision();
     }
 }

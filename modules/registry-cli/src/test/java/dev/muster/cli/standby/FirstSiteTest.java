@@ -7,8 +7,10 @@ import dev.muster.cli.FakeCluster;
 import dev.muster.cli.SampleBackup;
 import dev.muster.cli.Shell;
 import dev.muster.cli.Shell.Run;
+import dev.muster.cli.TestRegistry;
 import dev.muster.cli.context.Connector;
 import dev.muster.cli.context.ExitCode;
+import dev.muster.config.HostPort;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What {@code muster standby promote} takes for a lost site, with the real client and real sockets. */
 final class FirstSiteTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-    /** The frame with which a server begins HTTP/2 in plaintext. */
+    /** The frame with which a server begins HTTP/2. */
     private static final byte[] SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
 
     @TempDir
@@ -60,7 +62,7 @@ final class FirstSiteTest {
         try (ServerSocket node = serve(tlsPort())) {
             useTls("own", "other");
 
-            assertAnswers(promote(node.getLocalPort()), node);
+            assertAnswers(node.getLocalPort());
         }
     }
 
@@ -69,9 +71,8 @@ final class FirstSiteTest {
         try (ServerSocket node = serve(tlsPort())) {
             useTls("other", "other");
 
-            Run run = promote(node.getLocalPort());
+            Run run = assertAnswers(node.getLocalPort());
 
-            assertAnswers(run, node);
             assertThat(run.talk()).contains("the certificate of the node is not accepted");
         }
     }
@@ -79,16 +80,16 @@ final class FirstSiteTest {
     @Test
     void aNodeWithTlsAnswersACommandWithout() throws IOException {
         try (ServerSocket node = serve(tlsPort())) {
-            assertAnswers(promote(node.getLocalPort()), node);
+            assertAnswers(node.getLocalPort());
         }
     }
 
     @Test
-    void aNodeWithoutTlsAnswersACommandWith() throws IOException {
-        try (ServerSocket node = serve(new ServerSocket(0, 0, LOOPBACK))) {
+    void aNodeWithoutTlsAnswersACommandWith() {
+        try (TestRegistry node = TestRegistry.shared()) {
             useTls("own", "own");
 
-            assertAnswers(promote(node.getLocalPort()), node);
+            assertAnswers(HostPort.parse(node.server.endpoint()).port());
         }
     }
 
@@ -134,11 +135,12 @@ final class FirstSiteTest {
         }
     }
 
-    private void assertAnswers(Run run, ServerSocket node) {
+    private Run assertAnswers(int port) {
+        Run run = promote(port);
         assertThat(run.exitCode()).as(run.talk()).isEqualTo(ExitCode.REFUSED.number());
-        assertThat(run.talk())
-                .contains(FakeCluster.address(node.getLocalPort()) + " answers, but", "--cacert", "--lost");
+        assertThat(run.talk()).contains(FakeCluster.address(port) + " answers, but", "--cacert", "--lost");
         assertThat(file()).doesNotExist();
+        return run;
     }
 
     private void useTls(String trusted, String issuer) {
