@@ -52,7 +52,7 @@ final class EmbeddedNode implements RunningNode {
      * Starts a node with these command line arguments. Does not wait until it serves. Appends its lines to {@code
      * name.log} in the folder.
      *
-     * @throws dev.muster.server.config.ConfigException if the arguments are invalid
+     * @throws dev.muster.config.node.ConfigException if the arguments are invalid
      */
     static EmbeddedNode start(Path folder, String name, List<String> arguments) {
         EffectiveConfig config = ServerConfigLoader.load(arguments, Map.of());

@@ -2,7 +2,6 @@
 package dev.muster.compatibility;
 
 import dev.muster.server.config.ServerConfigLoader;
-import dev.muster.server.config.Setting;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -42,11 +41,22 @@ final class SettingNames {
                 .values()
                 .forEach(file -> addMatches(
                         names, program + ": ", VARIABLE_IN_CLASS, new String(file, StandardCharsets.ISO_8859_1))));
+        addVariablesOfReader(names);
         for (String preset : List.of("local", "lan", "wan")) {
             addDefaults(names, preset);
         }
         addServerVariables(names);
         return names;
+    }
+
+    /** Lists the variables that the reader of a node's settings knows, in whichever module it is. */
+    private static void addVariablesOfReader(Set<String> names) {
+        List<?> settings = ServerConfigLoader.load(REQUIRED, Map.of()).settings();
+        ClassFiles.contents(settings.get(0).getClass()).forEach((name, file) -> {
+            if (name.endsWith(".EnvironmentReader")) {
+                addMatches(names, "muster server: ", VARIABLE_IN_CLASS, new String(file, StandardCharsets.ISO_8859_1));
+            }
+        });
     }
 
     private static void addDefaults(Set<String> names, String preset) {
@@ -70,7 +80,17 @@ final class SettingNames {
     }
 
     private static List<Setting> settings(List<String> arguments, Map<String, String> environment) {
-        return ServerConfigLoader.load(arguments, environment).settings();
+        List<?> settings = ServerConfigLoader.load(arguments, environment).settings();
+        return settings.stream().map(Setting::of).toList();
+    }
+
+    /** The class of a setting is not the same in all releases. */
+    private record Setting(String key, String text, String origin) {
+        static Setting of(Object setting) {
+            return new Setting(
+                    (String) Reflection.call(setting, "key"), (String) Reflection.call(setting, "text"), (String)
+                            Reflection.call(setting, "origin"));
+        }
     }
 
     private static void addMatches(Set<String> names, String prefix, Pattern pattern, String text) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server;
 
+import dev.muster.config.node.TlsMode;
 import dev.muster.core.Limits;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Settings;
 import dev.muster.server.config.ServerConfig;
-import dev.muster.server.config.TlsMode;
 
 /** Creates the first content of a new cluster from the configuration of a founder. Stateless. */
 final class GenesisSettings {

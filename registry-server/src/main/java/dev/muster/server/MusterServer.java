@@ -2,6 +2,7 @@
 package dev.muster.server;
 
 import dev.muster.config.HostPort;
+import dev.muster.config.node.Member;
 import dev.muster.core.RegistryState;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.founding.Founding;
@@ -108,7 +109,7 @@ public final class MusterServer implements AutoCloseable {
         LoopbackAddressCheck.problem(
                         config.listen(),
                         rpc.address(),
-                        config.peers().stream().map(ServerConfig.Member::client).toList(),
+                        config.peers().stream().map(Member::client).toList(),
                         InetAddress::getByName)
                 .ifPresent(this::warn);
         LOG.info(

@@ -10,7 +10,7 @@ import dev.muster.cli.context.Settings;
 import dev.muster.cli.output.Console;
 import dev.muster.cli.output.Format;
 import dev.muster.client.MusterException.Reason;
-import dev.muster.config.Endpoints;
+import dev.muster.config.node.Endpoints;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

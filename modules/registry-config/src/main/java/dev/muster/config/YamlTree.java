@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -14,8 +13,8 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /**
- * A YAML document as maps, lists and strings, without its comments. Programs that show a file, or read some of its values,
- * need no definition of its keys. Stateless.
+ * A YAML document as maps, lists and strings, without its comments. Programs that show a file need no definition of its
+ * keys. Stateless.
  */
 public final class YamlTree {
     /** References can make a short document very large, or endless. */
@@ -37,29 +36,6 @@ public final class YamlTree {
     public static Object read(String text) throws UnreadableFileException {
         Optional<Node> root = Yaml.read(text);
         return root.isPresent() ? new YamlTree().convert(root.get(), 0) : "";
-    }
-
-    /**
-     * Returns the settings of a node with their full names, such as {@code snapshot.entries}. The items of a list are joined by
-     * commas, as the node does it. Invalid settings are included: the node reports them when it starts.
-     *
-     * @throws UnreadableFileException if the text is not YAML, or too large
-     */
-    public static Map<String, String> settings(String text) throws UnreadableFileException {
-        Map<String, String> settings = new LinkedHashMap<>();
-        flatten("", read(text), settings);
-        return settings;
-    }
-
-    private static void flatten(String name, Object value, Map<String, String> settings) {
-        if (value instanceof Map<?, ?> map) {
-            String prefix = name.isEmpty() ? "" : name + ".";
-            map.forEach((key, nested) -> flatten(prefix + key, nested, settings));
-        } else if (value instanceof List<?> list) {
-            settings.put(name, list.stream().map(String::valueOf).collect(Collectors.joining(",")));
-        } else if (!name.isEmpty()) {
-            settings.put(name, value.toString());
-        }
     }
 
     private Object convert(Node node, int depth) throws UnreadableFileException {

@@ -10,17 +10,10 @@ import org.junit.jupiter.api.Test;
 
 final class YamlTreeTest {
     @Test
-    void settingsHaveTheirFullNames() throws UnreadableFileException {
-        assertThat(YamlTree.settings("""
-                node: n1   # a comment
-                peers: [n1=a:1, n2=b:2]
-                tls: {ca: /ca.pem}
-                snapshot:
-                  entries: 5_000
-                """))
-                .containsExactlyInAnyOrderEntriesOf(Map.of(
-                        "node", "n1", "peers", "n1=a:1,n2=b:2", "tls.ca", "/ca.pem", "snapshot.entries", "5_000"));
-        assertThat(YamlTree.settings("")).isEmpty();
+    void aDocumentBecomesMapsListsAndStrings() throws UnreadableFileException {
+        assertThat(YamlTree.read("node: n1   # a comment\ntls: {ca: 5_000}\n"))
+                .isEqualTo(Map.of("node", "n1", "tls", Map.of("ca", "5_000")));
+        assertThat(YamlTree.read("")).isEqualTo("");
         assertThat(YamlTree.read("- a\n- [b]\n")).isEqualTo(List.of("a", List.of("b")));
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
-import dev.muster.config.Endpoints;
+import dev.muster.config.node.Endpoints;
 import dev.muster.keeper.process.Launcher;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
-import dev.muster.config.Endpoints;
 import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
 import dev.muster.config.Values;
+import dev.muster.config.node.Endpoints;
 import dev.muster.keeper.manifest.NameRules;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;

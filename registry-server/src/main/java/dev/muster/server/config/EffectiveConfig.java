@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.config;
 
+import dev.muster.config.node.Setting;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -2,7 +2,11 @@
 package dev.muster.server.config;
 
 import dev.muster.config.HostPort;
-import dev.muster.server.config.ServerConfig.Member;
+import dev.muster.config.node.Member;
+import dev.muster.config.node.Ports;
+import dev.muster.config.node.SettingKeys;
+import dev.muster.config.node.Settings;
+import dev.muster.config.node.TlsMode;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HashSet;
@@ -17,11 +21,9 @@ final class PeerRules {
     private static final int MAX_PEERS = 9;
 
     private final Settings settings;
-    private final List<String> warnings;
 
-    PeerRules(Settings settings, List<String> warnings) {
+    PeerRules(Settings settings) {
         this.settings = settings;
-        this.warnings = warnings;
     }
 
     /**
@@ -72,7 +74,7 @@ final class PeerRules {
                         SettingKeys.PEERS,
                         "host names of letters, digits, '-', '_' and '.', or no client can call " + peer);
             } else {
-                warnings.add("peers: no client can call " + peer
+                settings.warn("peers: no client can call " + peer
                         + "; write a host name of letters, digits, '-', '_' and '.', or an IP address");
             }
         }
@@ -96,7 +98,7 @@ final class PeerRules {
             settings.refuse(
                     SettingKeys.PEERS, "at most " + MAX_PEERS + " members, because each one makes every write slower");
         } else if (size % 2 == 0) {
-            warnings.add("peers: " + size + " members survive the loss of " + (size - 1) / 2 + ", no more than "
+            settings.warn("peers: " + size + " members survive the loss of " + (size - 1) / 2 + ", no more than "
                     + (size - 1) + " would");
         }
     }

@@ -2,6 +2,10 @@
 package dev.muster.server.config;
 
 import dev.muster.config.HostPort;
+import dev.muster.config.node.Member;
+import dev.muster.config.node.Ports;
+import dev.muster.config.node.Preset;
+import dev.muster.config.node.TlsMode;
 import dev.muster.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,29 +88,6 @@ public record ServerConfig(
     /** The address on which the DNS port listens. */
     public HostPort listenDns() {
         return bridges.dnsListen().orElseGet(() -> listen.plus(Ports.DNS_OFFSET));
-    }
-
-    /**
-     * An initial member of the cluster.
-     *
-     * @param name its node name
-     * @param client the address at which others reach its client port
-     */
-    public record Member(String name, HostPort client) {
-        /** The address at which others reach its Raft port. */
-        public HostPort raft() {
-            return client.plus(Ports.RAFT_OFFSET);
-        }
-
-        /** The address at which others reach its HTTP port. */
-        public HostPort http() {
-            return client.plus(Ports.HTTP_OFFSET);
-        }
-
-        @Override
-        public String toString() {
-            return name + "=" + client;
-        }
     }
 
     /**

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.config;
 
+import dev.muster.config.node.ConfigException;
+import dev.muster.config.node.Member;
+import dev.muster.config.node.Preset;
+import dev.muster.config.node.Setting;
+import dev.muster.config.node.SettingKey;
+import dev.muster.config.node.SettingKeys;
+import dev.muster.config.node.Settings;
 import dev.muster.server.config.ServerConfig.Bridges;
 import dev.muster.server.config.ServerConfig.Events;
 import dev.muster.server.config.ServerConfig.Expiry;
 import dev.muster.server.config.ServerConfig.Http;
 import dev.muster.server.config.ServerConfig.LogFiles;
-import dev.muster.server.config.ServerConfig.Member;
 import dev.muster.server.config.ServerConfig.Snapshots;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,11 +25,11 @@ import java.util.stream.Stream;
  * reads only this file and the certificates. Confined to one thread.
  */
 public final class ServerConfigLoader {
-    private final Problems problems = new Problems();
-    private final List<String> warnings = new ArrayList<>();
-    private final Settings settings = new Settings(problems, warnings);
+    private final Settings settings;
 
-    private ServerConfigLoader() {}
+    private ServerConfigLoader(Settings settings) {
+        this.settings = settings;
+    }
 
     /**
      * Loads and validates the configuration.
@@ -35,7 +39,7 @@ public final class ServerConfigLoader {
      * @throws ConfigException if the configuration is invalid; contains all problems
      */
     public static EffectiveConfig load(List<String> arguments, Map<String, String> environment) {
-        return new ServerConfigLoader().read(arguments, environment);
+        return new ServerConfigLoader(Settings.read(arguments, environment)).load();
     }
 
     /** The help text: one line for each setting. */
@@ -47,21 +51,13 @@ public final class ServerConfigLoader {
                 .collect(Collectors.joining("\n"));
     }
 
-    private EffectiveConfig read(List<String> arguments, Map<String, String> environment) {
-        settings.addMissing(FlagReader.read(arguments, problems));
-        settings.addMissing(EnvironmentReader.read(environment, problems, warnings));
-        if (settings.find(SettingKeys.CONFIG) != null) {
-            Path file = settings.get(SettingKeys.CONFIG);
-            settings.addMissing(settings.usable(SettingKeys.CONFIG) ? YamlReader.read(file, problems) : List.of());
-        }
-        settings.addDefaults();
-        new DataPath(Path.of("").toAbsolutePath(), environment.get("HOME")).resolve(settings, warnings);
+    private EffectiveConfig load() {
         Preset preset = settings.get(SettingKeys.PRESET);
         settings.addMissing(List.of(
                 new Setting(SettingKeys.ELECTION_TIMEOUT.name(), preset.electionTimeout(), "preset " + preset)));
         ServerConfig config = build(preset);
-        problems.throwIfAny();
-        return new EffectiveConfig(config, settings.all(), warnings);
+        settings.throwIfInvalid();
+        return new EffectiveConfig(config, settings.all(), settings.warnings());
     }
 
     private ServerConfig build(Preset preset) {
@@ -78,18 +74,18 @@ public final class ServerConfigLoader {
                 settings.get(SettingKeys.ADVERTISE),
                 settings.get(SettingKeys.CLUSTER),
                 peers,
-                optional(SettingKeys.STANDBY).orElse(List.of()),
+                settings.optional(SettingKeys.STANDBY).orElse(List.of()),
                 settings.get(SettingKeys.INSECURE),
-                new TlsSettings(settings, warnings).read(node),
+                new TlsSettings(settings).read(node),
                 new Http(
                         settings.get(SettingKeys.HTTP),
-                        optional(SettingKeys.HTTP_HOSTS).orElse(List.of()),
-                        optional(SettingKeys.HTTP_MONITORING)),
+                        settings.optional(SettingKeys.HTTP_HOSTS).orElse(List.of()),
+                        settings.optional(SettingKeys.HTTP_MONITORING)),
                 new Bridges(
                         onHttpPort(SettingKeys.EUREKA),
                         onHttpPort(SettingKeys.CONSUL),
                         settings.get(SettingKeys.DNS),
-                        optional(SettingKeys.DNS_LISTEN),
+                        settings.optional(SettingKeys.DNS_LISTEN),
                         settings.get(SettingKeys.XDS)),
                 settings.get(SettingKeys.LIMIT_REQUESTS),
                 preset,
@@ -109,7 +105,7 @@ public final class ServerConfigLoader {
                         settings.get(SettingKeys.EXPIRY_MIN_INSTANCES),
                         settings.get(SettingKeys.EXPIRY_WINDOW),
                         settings.get(SettingKeys.EXPIRY_HOLD)));
-        new PeerRules(settings, warnings).check(config, self);
+        new PeerRules(settings).check(config, self);
         return config;
     }
 
@@ -117,13 +113,9 @@ public final class ServerConfigLoader {
     private boolean onHttpPort(SettingKey<Boolean> bridge) {
         boolean enabled = settings.get(bridge);
         if (enabled && !settings.get(SettingKeys.HTTP)) {
-            warnings.add(bridge.name() + ": on has no effect without the HTTP port; set http to on");
+            settings.warn(bridge.name() + ": on has no effect without the HTTP port; set http to on");
         }
         return enabled;
-    }
-
-    private <T> Optional<T> optional(SettingKey<T> key) {
-        return settings.find(key) == null ? Optional.empty() : Optional.of(settings.get(key));
     }
 
     /**

@@ -3,6 +3,9 @@ package dev.muster.server.config;
 
 import dev.muster.config.FileProblem;
 import dev.muster.config.SecretFile;
+import dev.muster.config.node.SettingKeys;
+import dev.muster.config.node.Settings;
+import dev.muster.config.node.TlsMode;
 import dev.muster.tls.CertificateNames;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
@@ -13,11 +16,9 @@ import java.util.Optional;
 /** Reads the settings for TLS and checks the files that they name. Confined to one thread. */
 final class TlsSettings {
     private final Settings settings;
-    private final List<String> warnings;
 
-    TlsSettings(Settings settings, List<String> warnings) {
+    TlsSettings(Settings settings) {
         this.settings = settings;
-        this.warnings = warnings;
     }
 
     /** Returns the settings of the node with this name. Records a problem if a file is missing or cannot be used. */
@@ -32,7 +33,7 @@ final class TlsSettings {
                 settings.get(SettingKeys.TLS_KEY));
         if (settings.usable(SettingKeys.TLS_CA, SettingKeys.TLS_CERT, SettingKeys.TLS_KEY, SettingKeys.NODE)) {
             checkFiles(files, node);
-            files.key().flatMap(SecretFile::warning).ifPresent(warnings::add);
+            files.key().flatMap(SecretFile::warning).ifPresent(settings::warn);
         }
         return new ServerConfig.Tls(mode, Optional.of(files));
     }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The configuration of a node. The loader rejects unknown settings and suggests the most similar known one, reports all
- * problems at once, and keeps the origin of every value. Precedence: command line, environment variables, configuration
- * file, preset. Start here: {@link dev.muster.server.config.ServerConfigLoader}.
+ * The configuration of a node, built from its {@link dev.muster.config.node.Settings}, with the rules that concern several settings.
+ * Start here: {@link dev.muster.server.config.ServerConfigLoader}.
  */
 @NullMarked
 package dev.muster.server.config;

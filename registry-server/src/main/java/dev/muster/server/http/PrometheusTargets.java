@@ -5,7 +5,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.config.HostPort;
-import dev.muster.server.config.Ports;
+import dev.muster.config.node.Ports;
 import dev.muster.server.http.json.JsonSchema;
 import dev.muster.server.replica.CatchUp;
 import dev.muster.v1.ClusterGrpc;

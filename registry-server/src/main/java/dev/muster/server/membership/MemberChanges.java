@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.membership;
 
+import dev.muster.config.node.SettingParsers;
 import dev.muster.core.Rejection;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.NodeReport;
-import dev.muster.server.config.SettingParsers;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;

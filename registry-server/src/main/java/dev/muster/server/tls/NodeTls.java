@@ -2,8 +2,8 @@
 package dev.muster.server.tls;
 
 import dev.muster.address.HostResolver;
+import dev.muster.config.node.TlsMode;
 import dev.muster.server.config.ServerConfig;
-import dev.muster.server.config.TlsMode;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.tls.CertificateExpiry;
 import dev.muster.tls.ReloadingTls;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.tls;
 
-import dev.muster.server.config.TlsMode;
+import dev.muster.config.node.TlsMode;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.tls.CertificateNames;
 import dev.muster.tls.TlsCredentials;

@@ -3,6 +3,9 @@ package dev.muster.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.config.node.Preset;
+import dev.muster.config.node.SettingKey;
+import dev.muster.config.node.SettingKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

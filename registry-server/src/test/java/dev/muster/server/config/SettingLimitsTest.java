@@ -4,6 +4,8 @@ package dev.muster.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.config.node.ConfigException;
+import dev.muster.config.node.Setting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package dev.muster.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.config.node.TlsMode;
 import dev.muster.server.config.ServerConfig;
-import dev.muster.server.config.TlsMode;
 import dev.muster.server.replica.CatchUp;
 import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.rpc.TestNode;

@@ -3,8 +3,8 @@ package dev.muster.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.config.node.TlsMode;
 import dev.muster.server.config.ServerConfig;
-import dev.muster.server.config.TlsMode;
 import dev.muster.server.health.NodeHealth;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.replica.Replicas;

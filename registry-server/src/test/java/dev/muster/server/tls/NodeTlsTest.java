@@ -4,8 +4,8 @@ package dev.muster.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.config.node.TlsMode;
 import dev.muster.server.Hang;
-import dev.muster.server.config.TlsMode;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerServer;

@@ -6,7 +6,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
-import dev.muster.config.Endpoints;
+import dev.muster.config.node.Endpoints;
 import dev.muster.tls.CertificateExpiry;
 import java.time.Instant;
 import java.util.List;

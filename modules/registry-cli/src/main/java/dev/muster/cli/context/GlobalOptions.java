@@ -3,9 +3,9 @@ package dev.muster.cli.context;
 
 import dev.muster.cli.output.Durations;
 import dev.muster.cli.output.Format;
-import dev.muster.config.Endpoints;
 import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
+import dev.muster.config.node.Endpoints;
 import dev.muster.tls.TlsFiles;
 import java.util.Locale;
 import java.util.Map;

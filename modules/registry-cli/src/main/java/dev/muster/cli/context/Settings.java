@@ -2,7 +2,7 @@
 package dev.muster.cli.context;
 
 import dev.muster.cli.output.Format;
-import dev.muster.config.Endpoints;
+import dev.muster.config.node.Endpoints;
 import dev.muster.tls.TlsFiles;
 import java.time.Duration;
 import java.util.Optional;

@@ -20,9 +20,7 @@ import dev.muster.cli.process.LocalNode;
 import dev.muster.client.Member;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
-import dev.muster.config.TextFile;
 import dev.muster.config.UnreadableFileException;
-import dev.muster.config.YamlTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -38,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  * Connects only to the endpoints. Not thread-safe.
  */
 final class HostExamination {
-    private static final String CONFIG_VARIABLE = "MUSTER_CONFIG";
-    private static final String CONFIG_FILE = "/etc/muster/muster.yaml";
     private static final Path PROC = Path.of("/proc");
 
     private final Context context;
@@ -56,8 +52,7 @@ final class HostExamination {
      */
     HostExamination(Context context, @Nullable Path config) {
         this.context = context;
-        String variable = context.environment().getOrDefault(CONFIG_VARIABLE, "");
-        this.file = config != null ? config : Path.of(variable.isEmpty() ? CONFIG_FILE : variable);
+        this.file = config != null ? config : NodeSettings.defaultFile(context.environment());
         this.given = config != null ? context.settingsFor(config) : context.settings();
         this.node = config != null || Files.exists(file) ? read(config != null) : Optional.empty();
     }
@@ -65,7 +60,7 @@ final class HostExamination {
     private Optional<NodeSettings> read(boolean required) {
         String problem;
         try {
-            return NodeSettings.of(YamlTree.settings(TextFile.read(file)), context.environment());
+            return NodeSettings.read(file, context.environment());
         } catch (UnreadableFileException e) {
             problem = file + (e.line() > 0 ? ":" + e.line() : "") + ": " + e.getMessage();
             if (required) {

@@ -2,21 +2,23 @@
 package dev.muster.cli.doctor;
 
 import dev.muster.config.HostPort;
-import dev.muster.config.RaisedValueException;
-import dev.muster.config.Values;
+import dev.muster.config.UnreadableFileException;
+import dev.muster.config.node.ConfigException;
+import dev.muster.config.node.Member;
+import dev.muster.config.node.SettingKey;
+import dev.muster.config.node.SettingKeys;
+import dev.muster.config.node.Settings;
+import dev.muster.config.node.TlsMode;
 import dev.muster.tls.TlsFiles;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 
 /**
- * The settings of the node on this host that the checks need. An environment variable wins over the file, as for the node itself.
- * Immutable.
+ * The settings of the node on this host that the checks need. Immutable.
  *
  * @param node the name of the node
  * @param data its data folder
@@ -36,77 +38,63 @@ public record NodeSettings(
         long diskReserve,
         Optional<TlsFiles> tls,
         boolean http) {
-    private static final String DISK_RESERVE = "256MiB";
-
     /** Copies the list. */
     public NodeSettings {
         peers = List.copyOf(peers);
     }
 
+    /** Returns the configuration file that counts if the user has named none. It may be missing. */
+    public static Path defaultFile(Map<String, String> environment) {
+        return Settings.fileOnThisHost(environment);
+    }
+
     /**
-     * Returns the settings of the node; nothing if they describe no node.
+     * Reads the settings as the node does; nothing if they describe no node. An empty variable counts as unset, as everywhere in the
+     * command line.
      *
-     * @param file the settings in the configuration file, by their full names
-     * @throws IllegalArgumentException if a value is invalid
+     * @throws IllegalArgumentException if a value that the checks need is invalid
      */
-    public static Optional<NodeSettings> of(Map<String, String> file, Map<String, String> environment) {
-        Function<String, String> settings = key -> value(key, file, environment);
-        if (settings.apply("node").isEmpty() || settings.apply("data").isEmpty()) {
+    public static Optional<NodeSettings> read(Path file, Map<String, String> environment)
+            throws UnreadableFileException {
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.values().removeIf(String::isEmpty);
+        Settings settings = Settings.ofNodeWith(file, variables);
+        Optional<String> node = settings.optional(SettingKeys.NODE);
+        Optional<Path> data = settings.optional(SettingKeys.DATA);
+        if (node.isEmpty() || data.isEmpty()) {
             return Optional.empty();
         }
-        List<String[]> peers = Arrays.stream(settings.apply("peers").split(",", -1))
-                .map(peer -> peer.strip().split("=", 2))
-                .filter(peer -> peer.length == 2)
-                .toList();
+        List<Member> peers = settings.optional(SettingKeys.PEERS).orElse(List.of());
         Optional<HostPort> own = peers.stream()
-                .filter(peer -> peer[0].equals(settings.apply("node")))
-                .map(peer -> parse("peers", peer[1], HostPort::parse))
+                .filter(peer -> peer.name().equals(node.get()))
+                .map(Member::client)
                 .findFirst();
-        String reserve = settings.apply("disk.reserve");
-        String listen = settings.apply("listen");
-        return Optional.of(new NodeSettings(
-                settings.apply("node"),
-                folder(settings.apply("data"), environment),
-                peers.stream()
-                        .map(peer -> parse("peers", peer[1], HostPort::parse))
-                        .toList(),
+        NodeSettings read = new NodeSettings(
+                node.get(),
+                data.get(),
+                peers.stream().map(Member::client).toList(),
                 own,
-                listen.isEmpty() ? own : Optional.of(parse("listen", listen, HostPort::parse)),
-                parse("disk.reserve", reserve.isEmpty() ? DISK_RESERVE : reserve, Values.size(1L << 20, 1L << 40)),
+                settings.optional(SettingKeys.LISTEN).or(() -> own),
+                settings.get(SettingKeys.DISK_RESERVE),
                 tls(settings),
-                !List.of("off", "false").contains(settings.apply("http").toLowerCase(Locale.ROOT))));
-    }
-
-    private static Optional<TlsFiles> tls(Function<String, String> settings) {
-        String mode = settings.apply("tls.mode");
-        return mode.isEmpty() || mode.equalsIgnoreCase("off")
-                ? Optional.empty()
-                : TlsFiles.parse(settings.apply("tls.ca"), settings.apply("tls.cert"), settings.apply("tls.key"));
-    }
-
-    private static String value(String key, Map<String, String> file, Map<String, String> environment) {
-        String variable =
-                "MUSTER_" + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
-        String value = environment.getOrDefault(variable, "");
-        return value.isEmpty() ? file.getOrDefault(key, "") : value;
-    }
-
-    /** Returns the folder with the home folder in place of {@code ~} or {@code $HOME}, as the node does it. */
-    private static Path folder(String text, Map<String, String> environment) {
-        return Path.of(text.replaceFirst(
-                        "^(?:~|\\$HOME|\\$\\{HOME})(?=/|$)",
-                        Matcher.quoteReplacement(environment.getOrDefault("HOME", "~"))))
-                .toAbsolutePath()
-                .normalize();
-    }
-
-    private static <T> T parse(String key, String text, Function<String, T> parser) {
+                settings.get(SettingKeys.HTTP));
         try {
-            return parser.apply(text);
-        } catch (RaisedValueException e) {
-            return parser.apply(e.limit());
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(key + ": " + text + " (expected: " + e.getMessage() + ")", e);
+            settings.throwIfInvalid();
+        } catch (ConfigException e) {
+            throw new IllegalArgumentException(String.join("; ", e.problems()), e);
         }
+        return Optional.of(read);
+    }
+
+    /** The files may be missing here, because the node can also get them on its command line. */
+    private static Optional<TlsFiles> tls(Settings settings) {
+        Function<SettingKey<Path>, String> file =
+                key -> settings.optional(key).map(Path::toString).orElse("");
+        return settings.get(SettingKeys.TLS_MODE) == TlsMode.OFF
+                ? Optional.empty()
+                : TlsFiles.parse(
+                        file.apply(SettingKeys.TLS_CA),
+                        file.apply(SettingKeys.TLS_CERT),
+                        file.apply(SettingKeys.TLS_KEY));
     }
 }

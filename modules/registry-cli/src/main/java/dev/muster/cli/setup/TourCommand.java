@@ -10,7 +10,7 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.Endpoints;
+import dev.muster.config.node.Endpoints;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -13,6 +13,7 @@ import dev.muster.config.HostPort;
 import dev.muster.tls.authority.Subject;
 import dev.muster.tls.authority.TlsFolder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -135,9 +136,20 @@ final class HealthyHost {
                                 MusterException.Reason.UNAVAILABLE, MusterException.Fate.NOT_APPLIED, "no answer")));
     }
 
+    private Optional<NodeSettings> node() {
+        List<String> lines = settings.entrySet().stream()
+                .map(setting -> setting.getKey() + ": '" + setting.getValue() + "'")
+                .toList();
+        try {
+            return NodeSettings.read(Files.write(data.resolveSibling("muster.yaml"), lines), Map.of());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Returns the lines of the doctor. */
     List<String> examine() {
-        Optional<NodeSettings> node = NodeSettings.of(settings, Map.of());
+        Optional<NodeSettings> node = node();
         return new Doctor(surroundings(), Duration.ofSeconds(30))
                         .examine(
                                 node,

@@ -1,20 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.config;
+package dev.muster.config.node;
 
+import dev.muster.config.UnreadableFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
-import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
-import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /**
  * The client addresses of the nodes that a program connects to first. The sources, in this order: the option
@@ -27,16 +21,10 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 public record Endpoints(List<String> addresses, String origin) {
     private static final String OPTION = "--endpoints";
     private static final String VARIABLE = "MUSTER_ENDPOINTS";
-    private static final String CONFIG_VARIABLE = "MUSTER_CONFIG";
     /** The environment variables that {@link #find} reads. */
-    public static final Set<String> VARIABLES = Set.of(VARIABLE, CONFIG_VARIABLE);
+    public static final Set<String> VARIABLES = Set.of(VARIABLE, Settings.FILE_VARIABLE);
 
-    private static final String CONFIG_FILE = "/etc/muster/muster.yaml";
     private static final String LOCAL = "127.0.0.1:7440,127.0.0.1:7450,127.0.0.1:7460";
-    private static final String PEERS = "peers";
-    private static final Pattern PEER =
-            Pattern.compile("[^=\\s]+=((?:\\[[0-9a-fA-F:.]+]|[A-Za-z0-9._-]+):([0-9]{1,5}))");
-    private static final int HIGHEST_PORT = 65_535;
 
     /**
      * Finds the addresses.
@@ -58,45 +46,34 @@ public record Endpoints(List<String> addresses, String origin) {
     }
 
     private static Endpoints fromNodeConfiguration(Map<String, String> environment) {
-        String configured = environment.getOrDefault(CONFIG_VARIABLE, "");
-        String file = configured.isEmpty() ? CONFIG_FILE : configured;
+        Path file = Settings.fileOnThisHost(environment);
         String problem;
         try {
-            List<String> peers = peers(TextFile.read(Path.of(file)));
+            List<String> peers = addresses(Settings.ofNodeWith(file, Map.of()).find(SettingKeys.PEERS));
             if (!peers.isEmpty()) {
-                return new Endpoints(peers, PEERS + " in " + file);
+                return new Endpoints(peers, "peers in " + file);
             }
-            problem = "it has no " + PEERS;
+            problem = "it has no peers";
         } catch (UnreadableFileException e) {
             problem = String.valueOf(e.getMessage());
         }
         return new Endpoints(split(LOCAL), "the default, because " + file + " could not be used: " + problem);
     }
 
-    /** Returns the addresses in the {@code peers} setting of a node. Skips entries that a node would reject. */
-    private static List<String> peers(String yaml) throws UnreadableFileException {
-        Optional<Node> root = Yaml.read(yaml);
-        return root.filter(MappingNode.class::isInstance).stream()
-                .flatMap(mapping -> ((MappingNode) mapping).getValue().stream())
-                .filter(entry -> text(entry.getKeyNode()).equals(PEERS))
-                .flatMap(entry -> split(text(entry.getValueNode())).stream())
-                .map(PEER::matcher)
-                .filter(peer -> peer.matches() && isPort(peer))
-                .map(peer -> peer.group(1))
-                .toList();
-    }
-
-    private static boolean isPort(Matcher peer) {
-        int port = Integer.parseInt(peer.group(2));
-        return port >= 1 && port <= HIGHEST_PORT;
-    }
-
-    /** Returns the text of a scalar. Joins the items of a list with commas, as the node does. */
-    private static String text(Node node) {
-        if (node instanceof SequenceNode list) {
-            return list.getValue().stream().map(Endpoints::text).collect(Collectors.joining(","));
+    /** Skips invalid entries: the other nodes can still answer. */
+    private static List<String> addresses(@Nullable Setting peers) {
+        List<String> addresses = new ArrayList<>();
+        for (String peer : split(peers == null ? "" : peers.text())) {
+            String[] nameAndAddress = peer.split("=", 2);
+            try {
+                if (nameAndAddress.length == 2) {
+                    addresses.add(SettingParsers.address(nameAndAddress[1]).toString());
+                }
+            } catch (IllegalArgumentException invalid) {
+                // The node reports it when it starts.
+            }
         }
-        return node instanceof ScalarNode scalar ? scalar.getValue() : "";
+        return List.copyOf(addresses);
     }
 
     private static List<String> split(String text) {

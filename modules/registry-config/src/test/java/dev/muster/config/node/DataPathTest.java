@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.config;
+package dev.muster.config.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -73,19 +73,18 @@ final class DataPathTest {
 
     @Test
     void nodeStartsWithTheFullPathWhereverItComesFrom() {
-        EffectiveConfig effective = ServerConfigLoader.load(
-                List.of("--node=n1", "--peers=n1=127.0.0.1:7440", "--data=$HOME/muster"), Map.of("HOME", HOME));
+        Settings settings = Settings.read(List.of("--data=$HOME/muster"), Map.of("HOME", HOME));
 
-        assertThat(effective.config().data()).isEqualTo(Path.of("/home/ann/muster"));
-        assertThat(effective.describe()).containsPattern("data +/home/ann/muster +--data");
+        assertThat(settings.get(SettingKeys.DATA)).isEqualTo(Path.of("/home/ann/muster"));
+        assertThat(settings.all()).contains(new Setting("data", "/home/ann/muster", "--data"));
     }
 
     private @Nullable String resolve(String text, @Nullable String home) {
-        Problems problems = new Problems();
-        Settings settings = new Settings(problems, warnings);
+        Settings settings = new Settings();
         settings.addMissing(List.of(new Setting("data", text, "test.yaml:2")));
-        new DataPath(here, home).resolve(settings, warnings);
-        problems.throwIfAny();
+        new DataPath(here, home).resolve(settings);
+        settings.throwIfInvalid();
+        warnings.addAll(settings.warnings());
         Setting data = settings.find(SettingKeys.DATA);
         return data == null ? null : data.text();
     }

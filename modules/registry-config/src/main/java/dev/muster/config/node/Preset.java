@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.config;
+package dev.muster.config.node;
 
 import java.util.Locale;
 
@@ -19,7 +19,7 @@ public enum Preset {
     }
 
     /** The default of {@code election.timeout} with this preset. */
-    String electionTimeout() {
+    public String electionTimeout() {
         return electionTimeout;
     }
 

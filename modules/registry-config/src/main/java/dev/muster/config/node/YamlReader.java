@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.config;
+package dev.muster.config.node;
 
 import dev.muster.config.Spelling;
-import dev.muster.config.TextFile;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.Yaml;
 import java.nio.file.Path;
@@ -36,16 +35,10 @@ final class YamlReader {
         this.problems = problems;
     }
 
-    static List<Setting> read(Path path, Problems problems) {
+    /** Returns the settings in the text of this file. */
+    static List<Setting> read(Path path, String text, Problems problems) throws UnreadableFileException {
         YamlReader reader = new YamlReader(String.valueOf(path.getFileName()), problems);
-        try {
-            Yaml.read(TextFile.read(path)).ifPresent(reader::root);
-        } catch (UnreadableFileException e) {
-            problems.add(
-                    "config: " + path + ": " + e.getMessage(), reader.file + (e.line() == 0 ? "" : ":" + e.line()));
-            // Otherwise all required settings, which the unreadable file may contain, would be reported as missing.
-            problems.throwIfAny();
-        }
+        Yaml.read(text).ifPresent(reader::root);
         return List.copyOf(reader.settings.values());
     }
 

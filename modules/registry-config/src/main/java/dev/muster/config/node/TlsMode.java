@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.config;
+package dev.muster.config.node;
 
 /**
  * Which connections a node accepts and opens. Neighbouring modes work together in one cluster, so that a running cluster

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.config;
+package dev.muster.config.node;
 
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ final class DataPath {
     /**
      * Replaces the value of the setting. Leaves an invalid path unchanged; the parser of the setting rejects it later.
      */
-    void resolve(Settings settings, List<String> warnings) {
+    void resolve(Settings settings) {
         Setting given = settings.find(SettingKeys.DATA);
         if (given == null || given.text().isEmpty()) {
             return;
@@ -44,7 +43,7 @@ final class DataPath {
         if (inHome.matches() && !Files.isDirectory(path)) {
             path = inHome(settings, inHome.group(1));
         } else if (!Path.of(given.text()).isAbsolute()) {
-            warnings.add("data: " + given.text() + " depends on the folder in which the node is started; write " + path
+            settings.warn("data: " + given.text() + " depends on the folder in which the node is started; write " + path
                     + ", because a node that is started in another folder would not find its data");
         }
         settings.replace(new Setting(given.key(), path.toString(), given.origin()));

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.config;
+package dev.muster.config.node;
 
 import dev.muster.config.HostPort;
-import dev.muster.server.config.ServerConfig.Member;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.config;
+package dev.muster.config.node;
 
 import java.util.Locale;
 import java.util.function.Function;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param fallback the default as text; null if the setting is required or derived from other settings
  * @param parser parses the text, or throws an IllegalArgumentException whose message describes the expected text
  */
-record SettingKey<T>(
+public record SettingKey<T>(
         String name,
         String meaning,
         String example,
@@ -22,7 +22,7 @@ record SettingKey<T>(
         Function<String, T> parser) {
 
     /** The name of the environment variable. */
-    String variable() {
+    public String variable() {
         return "MUSTER_" + name.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
     }
 

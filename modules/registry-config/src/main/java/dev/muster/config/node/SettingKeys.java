@@ -1,167 +1,166 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.config;
+package dev.muster.config.node;
 
 import dev.muster.config.HostPort;
 import dev.muster.config.Values;
-import dev.muster.server.config.ServerConfig.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 /** The definitions of all settings, in the order of the documentation. docs/OPERATING.md describes each of them. */
-final class SettingKeys {
-    static final SettingKey<String> NODE =
+public final class SettingKeys {
+    public static final SettingKey<String> NODE =
             SettingKey.of("node", "the name of this node, one of peers", "n1", SettingParsers::name);
-    static final SettingKey<Path> DATA =
+    public static final SettingKey<Path> DATA =
             SettingKey.of("data", "the folder for all data of the node", "/var/lib/muster", SettingParsers::folder);
-    static final SettingKey<List<Member>> PEERS = SettingKey.of(
+    public static final SettingKey<List<Member>> PEERS = SettingKey.of(
             "peers",
             "the first members, including this node: name=host:port of the client port",
             "n1=127.0.0.1:7440",
             SettingParsers::members);
-    static final SettingKey<HostPort> LISTEN = SettingKey.of(
+    public static final SettingKey<HostPort> LISTEN = SettingKey.of(
             "listen",
             "host:port of the client port; Raft, HTTP and DNS listen on the next ones",
             "127.0.0.1:7440",
             SettingParsers::address);
-    static final SettingKey<String> ADVERTISE = SettingKey.of(
+    public static final SettingKey<String> ADVERTISE = SettingKey.of(
             "advertise",
             "the host name or IP address at which others reach this node",
             "127.0.0.1",
             SettingParsers::host);
-    static final SettingKey<String> CLUSTER = SettingKey.withDefault(
+    public static final SettingKey<String> CLUSTER = SettingKey.withDefault(
             "cluster", "the name of the cluster, equal on all nodes", "muster", SettingParsers::name);
-    static final SettingKey<List<HostPort>> STANDBY = SettingKey.of(
+    public static final SettingKey<List<HostPort>> STANDBY = SettingKey.of(
             "standby",
             "the client ports of the nodes of the standby site; the node ends if that site has taken over",
             "10.1.0.1:7440",
             SettingParsers::addresses);
-    static final SettingKey<Boolean> INSECURE = SettingKey.withDefault(
+    public static final SettingKey<Boolean> INSECURE = SettingKey.withDefault(
             "insecure",
             "allow connections from other hosts without TLS, in a network that you trust",
             "false",
             Values::bool);
-    static final SettingKey<TlsMode> TLS_MODE = SettingKey.withDefault(
+    public static final SettingKey<TlsMode> TLS_MODE = SettingKey.withDefault(
             "tls.mode",
             "which connections are encrypted: off, allow, prefer or require",
             "off",
             Values.oneOf(TlsMode.class));
-    static final SettingKey<Path> TLS_CA = SettingKey.of(
+    public static final SettingKey<Path> TLS_CA = SettingKey.of(
             "tls.ca",
             "PEM file with all trusted certificate authorities",
             "/etc/muster/ca.pem",
             SettingParsers::folder);
-    static final SettingKey<Path> TLS_CERT = SettingKey.of(
+    public static final SettingKey<Path> TLS_CERT = SettingKey.of(
             "tls.cert", "PEM file with the certificate of this node", "/etc/muster/n1.pem", SettingParsers::folder);
-    static final SettingKey<Path> TLS_KEY = SettingKey.of(
+    public static final SettingKey<Path> TLS_KEY = SettingKey.of(
             "tls.key", "PEM file with the private key of this node", "/etc/muster/n1-key.pem", SettingParsers::folder);
-    static final SettingKey<Boolean> HTTP =
+    public static final SettingKey<Boolean> HTTP =
             SettingKey.withDefault("http", "the HTTP port, on or off", "on", SettingParsers::onOrOff);
-    static final SettingKey<List<String>> HTTP_HOSTS = SettingKey.of(
+    public static final SettingKey<List<String>> HTTP_HOSTS = SettingKey.of(
             "http.hosts",
             "further host names under which clients reach the HTTP port without TLS",
             "muster.example.org",
             SettingParsers::hosts);
-    static final SettingKey<HostPort> HTTP_MONITORING = SettingKey.of(
+    public static final SettingKey<HostPort> HTTP_MONITORING = SettingKey.of(
             "http.monitoring",
             "host:port of a further port without TLS, only for probes and metrics",
             "0.0.0.0:7490",
             SettingParsers::address);
-    static final SettingKey<Boolean> EUREKA = SettingKey.withDefault(
+    public static final SettingKey<Boolean> EUREKA = SettingKey.withDefault(
             "eureka", "clients of Eureka on the HTTP port, on or off", "off", SettingParsers::onOrOff);
-    static final SettingKey<Boolean> CONSUL = SettingKey.withDefault(
+    public static final SettingKey<Boolean> CONSUL = SettingKey.withDefault(
             "consul",
             "programs that read services from Consul on the HTTP port, on or off",
             "off",
             SettingParsers::onOrOff);
-    static final SettingKey<Boolean> DNS =
+    public static final SettingKey<Boolean> DNS =
             SettingKey.withDefault("dns", "the DNS port, on or off", "off", SettingParsers::onOrOff);
-    static final SettingKey<HostPort> DNS_LISTEN = SettingKey.of(
+    public static final SettingKey<HostPort> DNS_LISTEN = SettingKey.of(
             "dns.listen",
             "host:port of the DNS port, if it is not the client port + 3",
             "127.0.0.1:7443",
             SettingParsers::address);
-    static final SettingKey<Boolean> XDS = SettingKey.withDefault(
+    public static final SettingKey<Boolean> XDS = SettingKey.withDefault(
             "xds", "gRPC clients that find services by xDS, on or off", "off", SettingParsers::onOrOff);
-    static final SettingKey<Integer> LIMIT_REQUESTS = SettingKey.withDefault(
+    public static final SettingKey<Integer> LIMIT_REQUESTS = SettingKey.withDefault(
             "limit.requests",
             "maximum number of calls and writes per second of one caller",
             "100000",
             Values.number(10, 1_000_000));
-    static final SettingKey<Preset> PRESET = SettingKey.withDefault(
+    public static final SettingKey<Preset> PRESET = SettingKey.withDefault(
             "preset",
             "the network between the nodes: local, lan or wan",
             Preset.LAN.toString(),
             Values.oneOf(Preset.class));
-    static final SettingKey<Duration> ELECTION_TIMEOUT = SettingKey.of(
+    public static final SettingKey<Duration> ELECTION_TIMEOUT = SettingKey.of(
             "election.timeout",
             "a follower without contact to a leader starts an election after this time, or up to twice as long",
             "500ms",
             Values.duration(Duration.ofMillis(100), Duration.ofSeconds(30)));
-    static final SettingKey<Integer> SNAPSHOT_ENTRIES = SettingKey.withDefault(
+    public static final SettingKey<Integer> SNAPSHOT_ENTRIES = SettingKey.withDefault(
             "snapshot.entries",
             "write a snapshot after this many log entries",
             "20000",
             Values.number(100, 100_000_000));
-    static final SettingKey<Long> SNAPSHOT_BYTES = SettingKey.withDefault(
+    public static final SettingKey<Long> SNAPSHOT_BYTES = SettingKey.withDefault(
             "snapshot.bytes",
             "write a snapshot after this many bytes of log",
             "64MiB",
             Values.size(64L << 10, 1L << 40));
-    static final SettingKey<Duration> SNAPSHOT_INTERVAL = SettingKey.withDefault(
+    public static final SettingKey<Duration> SNAPSHOT_INTERVAL = SettingKey.withDefault(
             "snapshot.interval",
             "write a snapshot after this time, if anything changed",
             "10m",
             Values.duration(Duration.ofSeconds(1), Duration.ofDays(1)));
-    static final SettingKey<Long> LOG_KEEP_BYTES = SettingKey.withDefault(
+    public static final SettingKey<Long> LOG_KEEP_BYTES = SettingKey.withDefault(
             "log.keep-bytes",
             "size of the log before the older snapshot that is kept for members with a short outage",
             "64MiB",
             Values.size(0, 1L << 40));
-    static final SettingKey<Long> LOG_SEGMENT = SettingKey.withDefault(
+    public static final SettingKey<Long> LOG_SEGMENT = SettingKey.withDefault(
             "log.segment", "maximum size of a log file", "4MiB", Values.size(64L << 10, 1L << 30));
-    static final SettingKey<Long> DISK_RESERVE = SettingKey.withDefault(
+    public static final SettingKey<Long> DISK_RESERVE = SettingKey.withDefault(
             "disk.reserve",
             "free space on the disk of the data folder below which the node rejects writes",
             "256MiB",
             Values.size(1L << 20, 1L << 40));
-    static final SettingKey<Duration> EVENTS_KEEP_AGE = SettingKey.withDefault(
+    public static final SettingKey<Duration> EVENTS_KEEP_AGE = SettingKey.withDefault(
             "events.keep-age",
             "events older than this are deleted",
             "720h",
             Values.duration(Duration.ofMinutes(1), Duration.ofDays(3_650)));
-    static final SettingKey<Integer> EVENTS_KEEP_COUNT = SettingKey.withDefault(
+    public static final SettingKey<Integer> EVENTS_KEEP_COUNT = SettingKey.withDefault(
             "events.keep-count",
             "maximum number of events in files; the oldest are deleted first",
             "1000000",
             Values.number(1_000, 100_000_000));
-    static final SettingKey<Long> EVENTS_KEEP_BYTES = SettingKey.withDefault(
+    public static final SettingKey<Long> EVENTS_KEEP_BYTES = SettingKey.withDefault(
             "events.keep-bytes",
             "maximum size of all event files; the oldest events are deleted first",
             "512MiB",
             Values.size(1L << 20, 1L << 40));
-    static final SettingKey<Integer> EXPIRY_BUDGET_PERCENT = SettingKey.withDefault(
+    public static final SettingKey<Integer> EXPIRY_BUDGET_PERCENT = SettingKey.withDefault(
             "expiry.budget-percent",
             "percentage of the instances of a service that may expire in one window; 100: no limit",
             "50",
             Values.number(1, 100));
-    static final SettingKey<Integer> EXPIRY_MIN_INSTANCES = SettingKey.withDefault(
+    public static final SettingKey<Integer> EXPIRY_MIN_INSTANCES = SettingKey.withDefault(
             "expiry.min-instances",
             "services with fewer leased instances have no expiry budget",
             "4",
             Values.number(1, 1_000_000));
-    static final SettingKey<Duration> EXPIRY_WINDOW = SettingKey.withDefault(
+    public static final SettingKey<Duration> EXPIRY_WINDOW = SettingKey.withDefault(
             "expiry.window",
             "length of a window of the expiry budget",
             "30s",
             Values.duration(Duration.ofSeconds(1), Duration.ofHours(24)));
-    static final SettingKey<Duration> EXPIRY_HOLD = SettingKey.withDefault(
+    public static final SettingKey<Duration> EXPIRY_HOLD = SettingKey.withDefault(
             "expiry.hold",
             "time for which an instance above the budget stays listed",
             "1m",
             Values.duration(Duration.ofSeconds(1), Duration.ofHours(24)));
 
-    static final List<SettingKey<?>> ALL = List.of(
+    public static final List<SettingKey<?>> ALL = List.of(
             NODE,
             DATA,
             PEERS,
@@ -200,7 +199,7 @@ final class SettingKeys {
             EXPIRY_HOLD);
 
     /** The path of the configuration file. Not allowed in the file itself. */
-    static final SettingKey<Path> CONFIG = SettingKey.of(
+    public static final SettingKey<Path> CONFIG = SettingKey.of(
             "config", "a YAML file with other settings", "/etc/muster/muster.yaml", SettingParsers::folder);
 
     private SettingKeys() {}
