@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that serve clients but have broken or lossy connections to each other. */
-@ClusterTest(badNetwork = true)
+@ClusterTest(embedded = true, badNetwork = true)
 @Tag("long")
 final class BrokenLinkTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Programs that read services from Consul, without any change. */
-@ClusterTest(settings = {"consul=on", "xds=on"})
+@ClusterTest(
+        embedded = true,
+        settings = {"consul=on", "xds=on"})
 @Tag("long")
 final class ConsulClientsTest {
     private static final int HTTP_PORT_OFFSET = 2;

@@ -60,8 +60,11 @@ final class DnsClients {
     }
 
     public static void main(String[] arguments) throws IOException {
-        try (TestCluster cluster =
-                TestCluster.named("dns-clients").setting("dns=on").start()) {
+        try (TestCluster cluster = TestCluster.named("dns-clients")
+                .embedded(true)
+                .setting("election.timeout=300ms")
+                .setting("dns=on")
+                .start()) {
             new DnsClients(cluster).run();
         }
         System.out.println("passed");

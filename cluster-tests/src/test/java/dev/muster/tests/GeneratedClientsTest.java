@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
  * Clients that generators make from the description of the HTTP API work without changes, on a cluster with TLS and restricted
  * access. Skipped if a generator is not installed.
  */
-@ClusterTest(nodes = 1, tls = Tls.REQUIRED)
+@ClusterTest(embedded = true, nodes = 1, tls = Tls.REQUIRED)
 @Timeout(180)
 @Tag("long")
 final class GeneratedClientsTest {

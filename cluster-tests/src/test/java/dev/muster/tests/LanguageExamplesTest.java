@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the examples for other languages exactly as they are in the manual. */
-@ClusterTest
+@ClusterTest(embedded = true, settings = "election.timeout=300ms")
 @Tag("long")
 final class LanguageExamplesTest {
     private static final int HTTP_PORT_OFFSET = 2;

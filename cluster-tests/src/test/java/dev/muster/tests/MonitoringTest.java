@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A Prometheus server monitors the cluster with the rules and the dashboard of the distribution. */
-@ClusterTest
+@ClusterTest(embedded = true, settings = "election.timeout=300ms")
 final class MonitoringTest {
     private static final Path FILES = Path.of("..", "deploy", "monitoring");
     private static final String NO_LEADER = "MusterNoLeader";

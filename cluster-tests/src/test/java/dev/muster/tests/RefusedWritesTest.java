@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Refused writes do not reduce the number of writes that a session can have in flight. */
-@ClusterTest
+@ClusterTest(embedded = true)
 final class RefusedWritesTest {
     /** More writes than a session can have in flight. */
     private static final int REFUSED = 10_000;

@@ -32,7 +32,9 @@ import org.junit.jupiter.api.Timeout;
  * Clients of gRPC for Python, Node.js and Java call a service without a pause, while everything around them fails. As long as the service
  * has no instance, their calls fail at once.
  */
-@ClusterTest(settings = {"consul=on", "xds=on"})
+@ClusterTest(
+        embedded = true,
+        settings = {"consul=on", "xds=on", "election.timeout=300ms"})
 final class XdsClientsTest {
     private static final Path JAVA_CLIENT = Path.of("..", "integrations", "tests", "bridge-grpc-client", "target");
     private static final String ALL_NODES = "registry.test";

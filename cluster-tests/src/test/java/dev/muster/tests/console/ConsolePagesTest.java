@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Each page of the console with a large registry, on a phone and for people who see badly. */
-@ClusterTest(nodes = 1)
+@ClusterTest(embedded = true, nodes = 1)
 @Timeout(180)
 @Tag("long")
 final class ConsolePagesTest {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The web console in Chromium, on a cluster with its own services. Skipped if Chromium is not installed. */
-@ClusterTest(settings = "expiry.budget-percent=100")
+@ClusterTest(embedded = true, settings = "expiry.budget-percent=100")
 final class ConsoleTest {
     private static final Duration RETRIES = Duration.ofSeconds(60);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The web console in Chromium behind reverse proxies. Skipped if a program is not installed. */
-@ClusterTest(nodes = 1, settings = "http.hosts=" + Browser.PROXY_HOST)
+@ClusterTest(embedded = true, nodes = 1, settings = "http.hosts=" + Browser.PROXY_HOST)
 @Tag("long")
 final class ReverseProxyTest {
     private static final String SNAPSHOT = "Write a snapshot";

@@ -35,8 +35,12 @@ final class MembershipTest {
     @Test
     @Tag("long")
     void clusterGrowsFromOneNodeToFiveAndShrinksToThreeUnderLoad() {
-        try (TestCluster cluster =
-                TestCluster.named("membership").nodes(1).laterNodes(4).start()) {
+        try (TestCluster cluster = TestCluster.named("membership")
+                .embedded(true)
+                .setting("election.timeout=300ms")
+                .nodes(1)
+                .laterNodes(4)
+                .start()) {
             long start = System.nanoTime();
             Workload writers = cluster.startWriters(2).awaitMore(50);
             for (int i = 0; i < 4; i++) {
@@ -67,6 +71,8 @@ final class MembershipTest {
     @Tag("long")
     void invalidMembershipChangesAreRefused() {
         try (TestCluster cluster = TestCluster.named("wrong-orders")
+                .embedded(true)
+                .setting("election.timeout=300ms")
                 .nodes(2)
                 .laterNodes(3)
                 .setting("election.timeout=300ms")

@@ -36,6 +36,8 @@ final class ReplacedEndpointTest {
     @Test
     void clientsWithOneEndpointContinueAfterAllNodesWereReplaced() {
         try (TestCluster cluster = TestCluster.named("replaced-endpoint")
+                .embedded(true)
+                .setting("election.timeout=300ms")
                 .nodes(NODES)
                 .laterNodes(NODES)
                 .start()) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that run, accept connections and receive heartbeats, but do not answer any request (gray failures). */
-@ClusterTest(badNetwork = true)
+@ClusterTest(embedded = true, badNetwork = true)
 @Tag("long")
 final class GreyNodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -38,7 +38,7 @@ final class FollowTest {
     @Tag("long")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void clusterLostUnderLoadIsRestoredToTheLastRevisionOfTheBackup() throws Exception {
-        try (TestCluster cluster = TestCluster.named("follow").start()) {
+        try (TestCluster cluster = TestCluster.named("follow").embedded(true).start()) {
             Path folder = cluster.folder().resolve("backup");
             MusterClient client = cluster.client(builder -> builder.requestTimeout(Duration.ofSeconds(2)));
             Writer writer = cluster.closedWithCluster(new Writer(client));

@@ -70,7 +70,7 @@ final class RestoreTest {
     }
 
     private void restoreTwice(String name, int sets) {
-        try (TestCluster first = TestCluster.named(name).start()) {
+        try (TestCluster first = TestCluster.named(name).embedded(true).start()) {
             WIDTHS.forEach((keyspace, width) ->
                     first.client().keyspaces().create(KeyspaceSpec.of(keyspace).width(width)));
             MusterClient user = first.client(builder -> builder.sessionTtl(TTL));
@@ -94,8 +94,10 @@ final class RestoreTest {
             assertDifferentBackupsFormNoCluster(first, backup, laterBackup);
             first.destroy();
 
-            try (TestCluster second =
-                    TestCluster.named(name + "-2").restoredFrom(backup).start()) {
+            try (TestCluster second = TestCluster.named(name + "-2")
+                    .embedded(true)
+                    .restoredFrom(backup)
+                    .start()) {
                 first.restore(backup);
                 NodeStatus firstStatus = first.awaitLeader().status();
                 NodeStatus secondStatus = second.awaitLeader().status();

@@ -18,6 +18,7 @@ import dev.muster.client.Registration.State;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
 import dev.muster.testing.KeeperHost;
+import dev.muster.testing.ProcessLock;
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
 import java.nio.file.Path;
@@ -28,10 +29,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A client and a keeper keep running while their cluster is lost and restored. One of their endpoints never answers. */
 @Tag("long")
+@ExtendWith(ProcessLock.class)
 final class RestoreWithDeadEndpointTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

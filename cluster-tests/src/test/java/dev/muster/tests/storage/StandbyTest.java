@@ -13,6 +13,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.JavaChild;
+import dev.muster.testing.ProcessLock;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.io.IOException;
@@ -37,9 +38,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A site is cut off under load, another one takes over with the followed backup, and the lost site returns. */
 @Tag("long")
+@ExtendWith(ProcessLock.class)
 final class StandbyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CLUSTER = "registry";
