@@ -13,7 +13,7 @@ import dev.muster.client.AccessRole;
 import dev.muster.client.AccessRule;
 import dev.muster.client.Permission;
 import dev.muster.client.Principal;
-import dev.muster.config.Endpoints;
+import dev.muster.config.node.Endpoints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
