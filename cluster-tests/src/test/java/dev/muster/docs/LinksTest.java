@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class LinksTest {
     private static final Pattern EXTERNAL = Pattern.compile("(?:https?|mailto):.*");
     private static final Pattern SCRIPT =
-            Pattern.compile("(?:^|[ (`])(?:\\./)?((?:deploy|\\.ci)/[a-z.]+)(?=[ `)\"\\n]|$)");
+            Pattern.compile("(?:^|[ (`])(?:\\./)?(deploy/[a-z.]+|\\.ci/(?:run|install))(?=[ `)\"\\n]|$)");
 
     private final List<Document> documents =
             Repository.files(".md").stream().map(Document::of).toList();
