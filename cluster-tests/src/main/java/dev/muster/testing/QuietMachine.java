@@ -24,11 +24,11 @@ public final class QuietMachine implements ExecutionCondition {
     /** An idle cluster leaves more than this. Beside one other busy thread, two processors give at most 1.5. */
     private static final double MIN_PROCESSORS = 1.6;
 
-    private static final Duration SAMPLE = Duration.ofMillis(200);
-    private static final Duration PAUSE = Duration.ofMillis(300);
+    private static final Duration SAMPLE = Duration.ofMillis(500);
+    private static final Duration PAUSE = Duration.ofMillis(500);
 
     /** Half a minute for each test. */
-    private static final int MAX_SAMPLES = 60;
+    private static final int MAX_SAMPLES = 30;
 
     private final DoubleSupplier freeProcessors;
     private final Duration pause;
