@@ -15,6 +15,8 @@
 
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <!-- registry-client-classes compiles the sources. They are named here for the jars of sources and Javadoc. -->
+    <maven.main.skip>true</maven.main.skip>
     <client.folder>${project.basedir}/../../registry-client</client.folder>
   </properties>
 
@@ -61,6 +63,12 @@
       <artifactId>grpc-stub</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Is built first. It is not published, and this scope keeps it out of the POM for users. -->
+    <dependency>
+      <groupId>dev.muster</groupId>
+      <artifactId>registry-client-classes</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
       <artifactId>registry-server</artifactId>
@@ -88,7 +96,37 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The folder instead of the jar, so that other modules compile in a build that ends before the phase package. -->
+            <id>client-classes</id>
+            <phase>compile</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${client.folder}/target/classes</directory>
+                  <includes>
+                    <include>**/*.class</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <muster.client.jar>${project.build.directory}/${project.build.finalName}.jar</muster.client.jar>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <!-- Tests that need the packed client. -->
@@ -101,9 +139,6 @@
               <includes>
                 <include>**/*IT.java</include>
               </includes>
-              <systemPropertyVariables>
-                <muster.client.jar>${project.build.directory}/${project.build.finalName}.jar</muster.client.jar>
-              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>
