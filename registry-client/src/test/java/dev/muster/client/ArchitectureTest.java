@@ -6,13 +6,10 @@ import static com.tngtech.archunit.core.domain.JavaModifier.FINAL;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
-import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -21,17 +18,15 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import dev.muster.support.PackageRules;
 import java.time.Instant;
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
 /** Architecture rules of this module. */
 @AnalyzeClasses(packages = "dev.muster.client", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule PACKAGES_HAVE_NO_CYCLES =
-            slices().matching("dev.muster.(**)").should().beFreeOfCycles();
+    static final ArchRule PACKAGES_HAVE_NO_CYCLES = PackageRules.haveNoCycles();
 
     @ArchTest
     static final ArchRule API_DOES_NOT_DEPEND_ON_GRPC = noClasses()
@@ -110,18 +105,7 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static void everyPackageIsNullMarked(JavaClasses all) {
-        List<JavaPackage> packages =
-                all.stream().map(JavaClass::getPackage).distinct().toList();
-
-        assertThat(packages)
-                .extracting(JavaPackage::getName)
-                .contains("dev.muster.client", "dev.muster.client.internal");
-        assertThat(packages)
-                .allSatisfy(pack -> assertThat(pack.getPackageInfo().isAnnotatedWith(NullMarked.class))
-                        .as(pack.getName())
-                        .isTrue());
-    }
+    static final ArchRule PACKAGES_ARE_NULL_MARKED = PackageRules.areNullMarked();
 
     private static ArchCondition<JavaClass> beAnonymous() {
         return new ArchCondition<>("be anonymous") {

@@ -3,13 +3,10 @@ package dev.muster.core;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -17,7 +14,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import java.util.Comparator;
+import dev.muster.support.PackageRules;
 import java.util.List;
 
 /**
@@ -26,7 +23,6 @@ import java.util.List;
  */
 @AnalyzeClasses(packages = "dev.muster.core", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
-    private static final int MAX_USED_PACKAGES = 8;
     private static final List<String> SIBLINGS = List.of("catalog", "lease", "session", "event", "keyspace");
     private static final List<String> FORMATS = List.of("log", "snapshot");
     private static final List<String> LEAVES = List.of("collect", "hash", "name");
@@ -71,8 +67,7 @@ final class ArchitectureTest {
             .because("its order may differ between nodes; the one exception only asks whether a key is new");
 
     @ArchTest
-    static final ArchRule noPackageCycles =
-            slices().matching("dev.muster.(**)").should().beFreeOfCycles();
+    static final ArchRule noPackageCycles = PackageRules.haveNoCycles();
 
     @ArchTest
     static final ArchRule classesAreFinal = classes()
@@ -139,29 +134,10 @@ final class ArchitectureTest {
 
     /** The package {@code core} composes the state from its parts. */
     @ArchTest
-    static void otherPackagesUseFewSiblings(JavaClasses classes) {
-        JavaPackage root = classes.getPackage("dev.muster.core");
-        assertThat(root.getSubpackagesInTree())
-                .isNotEmpty()
-                .allSatisfy(each -> assertThat(each.getPackageDependenciesFromThisPackage())
-                        .as(each.getName())
-                        .filteredOn(root.getSubpackagesInTree()::contains)
-                        .hasSizeLessThanOrEqualTo(MAX_USED_PACKAGES));
-    }
+    static final ArchRule otherPackagesUseFewSiblings = PackageRules.useFewOthersBelow("dev.muster.core");
 
     @ArchTest
-    static void everyPackageHasAPackageInfo(JavaClasses classes) {
-        List<JavaPackage> packages = classes.stream()
-                .map(JavaClass::getPackage)
-                .distinct()
-                .sorted(Comparator.comparing(JavaPackage::getName))
-                .toList();
-        assertThat(packages)
-                .hasSizeGreaterThan(8)
-                .allSatisfy(each -> assertThat(each.isAnnotatedWith("org.jspecify.annotations.NullMarked"))
-                        .as("%s has a package-info with @NullMarked", each.getName())
-                        .isTrue());
-    }
+    static final ArchRule packagesAreNullMarked = PackageRules.areNullMarked();
 
     private static String[] inCore(List<String> names) {
         return names.stream().map(name -> "dev.muster.core." + name + "..").toArray(String[]::new);

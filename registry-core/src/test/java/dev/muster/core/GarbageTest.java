@@ -9,6 +9,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import dev.muster.internal.v1.Command;
+import dev.muster.support.Seeds;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Reason;
 import java.util.Random;
@@ -57,7 +58,7 @@ final class GarbageTest {
 
     @Test
     void anythingHasAnOutcomeBeforeTheFirstTerm() throws InvalidProtocolBufferException {
-        Random random = new Random(1);
+        Random random = new Random(Seeds.of("test.seed"));
         for (int step = 0; step < 2_000; step++) {
             Outcome outcome = Registry.apply(RegistryState.empty(), garbage(random, RegistryState.empty()));
             assertThat(outcome.result().getError().getReason()).isNotEqualTo(Reason.REASON_INTERNAL);
@@ -67,7 +68,7 @@ final class GarbageTest {
 
     @Test
     void mutilatedCommandsHaveOutcomes() {
-        Random random = new Random(3);
+        Random random = new Random(Seeds.of("test.seed"));
         RandomCommands commands = new RandomCommands(random);
         RegistryState state = Commands.cluster(Limits.defaultSettings());
         int parsed = 0;

@@ -9,6 +9,8 @@ import dev.muster.core.log.MalformedEntryException;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Settings;
+import dev.muster.support.Seeds;
+import dev.muster.support.Verdict;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
 import java.io.ByteArrayInputStream;
@@ -26,7 +28,8 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The first replica applies each command directly. The second one decodes the commands from log entries of different
  * sizes. The third one also crashes at random, and continues from its last snapshot and the log entries since.
- * {@code -Dmuster.sim.seeds=N} runs N seeds, {@code -Dmuster.sim.seed=S} starts with seed S.
+ * {@code -Dmuster.sim.seeds=N} runs at least N seeds. {@code -Dmuster.sim.seed=S} starts with seed S instead of that of
+ * the commit.
  */
 final class SimulationTest {
     private static final String CLUSTER = "cluster-a";
@@ -34,33 +37,36 @@ final class SimulationTest {
     private static final int COMMANDS = 2_000;
     private static final int COMPARE_EVERY = 100;
 
+    /** The random commands have to reach these rejections. If the seeds miss one, further seeds follow. */
+    private static final Set<Reason> EXPECTED_REFUSALS = Set.of(
+            Reason.REASON_INVALID,
+            Reason.REASON_NOT_FOUND,
+            Reason.REASON_FENCED,
+            Reason.REASON_CONFLICT,
+            Reason.REASON_LIMIT,
+            Reason.REASON_LEASE_UNKNOWN,
+            Reason.REASON_STALE_GENERATION,
+            Reason.REASON_OUT_OF_SEQUENCE,
+            Reason.REASON_STALE_TERM,
+            Reason.REASON_EXHAUSTED,
+            Reason.REASON_UNSUPPORTED);
+
+    private static final int MAX_FURTHER_SEEDS = 20;
+
     @Test
     void replicasNeverDiffer() throws Exception {
-        long first = Long.getLong("muster.sim.seed", 1);
-        int seeds = Integer.getInteger("muster.sim.seeds", 4);
+        long seed = Seeds.of("muster.sim.seed");
+        long end = seed + Integer.getInteger("muster.sim.seeds", 4);
         Set<Reason> refusals = EnumSet.noneOf(Reason.class);
-        for (long seed = first; seed < first + seeds; seed++) {
+        for (; seed < end || (!refusals.containsAll(EXPECTED_REFUSALS) && seed < end + MAX_FURTHER_SEEDS); seed++) {
             try {
                 run(seed, refusals);
+                assertThat(refusals).doesNotContain(Reason.REASON_INTERNAL);
             } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("failed with -Dmuster.sim.seeds=1 -Dmuster.sim.seed=" + seed, e);
+                throw new Verdict("failed with -Dmuster.sim.seed=" + seed, e);
             }
         }
-        // Ensures that the random commands still reach these rejections.
-        assertThat(refusals)
-                .contains(
-                        Reason.REASON_INVALID,
-                        Reason.REASON_NOT_FOUND,
-                        Reason.REASON_FENCED,
-                        Reason.REASON_CONFLICT,
-                        Reason.REASON_LIMIT,
-                        Reason.REASON_LEASE_UNKNOWN,
-                        Reason.REASON_STALE_GENERATION,
-                        Reason.REASON_OUT_OF_SEQUENCE,
-                        Reason.REASON_STALE_TERM,
-                        Reason.REASON_EXHAUSTED,
-                        Reason.REASON_UNSUPPORTED)
-                .doesNotContain(Reason.REASON_INTERNAL);
+        assertThat(refusals).containsAll(EXPECTED_REFUSALS);
     }
 
     private static void run(long seed, Set<Reason> refusals) throws IOException, MalformedEntryException {

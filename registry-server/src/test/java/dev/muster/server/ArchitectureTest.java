@@ -4,20 +4,16 @@ package dev.muster.server;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.muster.server.replica.Statuses;
-import org.jspecify.annotations.NullMarked;
+import dev.muster.support.PackageRules;
 
 @AnalyzeClasses(packages = "dev.muster.server", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
-    private static final int MAX_USED_PACKAGES = 8;
 
     @ArchTest
     static final ArchRule onlyTheReplicaOverRatisSeesRatis = noClasses()
@@ -55,8 +51,7 @@ final class ArchitectureTest {
             .dependOnClassesThat(resideInAPackage("dev.muster.client..").or(resideInAPackage("dev.muster.cli..")));
 
     @ArchTest
-    static final ArchRule packagesHaveNoCycles =
-            slices().matching("dev.muster.(**)").should().beFreeOfCycles();
+    static final ArchRule packagesHaveNoCycles = PackageRules.haveNoCycles();
 
     @ArchTest
     static final ArchRule replicaPortKnowsNothingBehindIt = noClasses()
@@ -86,27 +81,8 @@ final class ArchitectureTest {
 
     /** The package {@code server} composes a node and is the only one that may use everything. */
     @ArchTest
-    static void packagesUseFewOthers(JavaClasses all) {
-        JavaPackage root = all.getPackage("dev.muster.server");
-        assertThat(root.getSubpackagesInTree())
-                .isNotEmpty()
-                .allSatisfy(each -> assertThat(each.getPackageDependenciesFromThisPackage())
-                        .as(each.getName())
-                        .filteredOn(root.getSubpackagesInTree()::contains)
-                        .hasSizeLessThanOrEqualTo(MAX_USED_PACKAGES));
-    }
+    static final ArchRule packagesUseFewOthers = PackageRules.useFewOthersBelow("dev.muster.server");
 
     @ArchTest
-    static void everyPackageIsDescribedAndNullMarked(JavaClasses all) {
-        JavaPackage root = all.getPackage("dev.muster.server");
-        assertThat(root.getSubpackagesInTree()).isNotEmpty().allSatisfy(ArchitectureTest::isNullMarked);
-        isNullMarked(root);
-    }
-
-    private static void isNullMarked(JavaPackage javaPackage) {
-        assertThat(javaPackage.tryGetPackageInfo()).as(javaPackage.getName()).isPresent();
-        assertThat(javaPackage.isAnnotatedWith(NullMarked.class))
-                .as(javaPackage.getName())
-                .isTrue();
-    }
+    static final ArchRule packagesAreNullMarked = PackageRules.areNullMarked();
 }

@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.muster.support.PackageRules;
 
 @AnalyzeClasses(packages = "dev.muster.bridge", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
@@ -16,8 +17,7 @@ final class ArchitectureTest {
             slices().matching("dev.muster.bridge.(*)..").should().notDependOnEachOther();
 
     @ArchTest
-    static final ArchRule packagesHaveNoCycles =
-            slices().matching("dev.muster.(**)").should().beFreeOfCycles();
+    static final ArchRule packagesHaveNoCycles = PackageRules.haveNoCycles();
 
     @ArchTest
     static final ArchRule bridgesDoNotKnowTheNode =

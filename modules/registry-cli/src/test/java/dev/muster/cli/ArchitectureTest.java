@@ -6,17 +6,13 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import org.jspecify.annotations.NullMarked;
+import dev.muster.support.PackageRules;
 
 @AnalyzeClasses(packages = "dev.muster.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
@@ -34,8 +30,7 @@ final class ArchitectureTest {
                     .or(resideInAPackage("org.apache.ratis..")));
 
     @ArchTest
-    static final ArchRule packagesHaveNoCycles =
-            slices().matching("dev.muster.(**)").should().beFreeOfCycles();
+    static final ArchRule packagesHaveNoCycles = PackageRules.haveNoCycles();
 
     @ArchTest
     static final ArchRule outputDoesNotKnowThePicocliCommands = noClasses()
@@ -77,16 +72,5 @@ final class ArchitectureTest {
             .haveModifier(JavaModifier.FINAL);
 
     @ArchTest
-    static void everyPackageIsDescribedAndNullMarked(JavaClasses all) {
-        assertThat(all.getPackage("dev.muster.cli").getSubpackagesInTree())
-                .as("packages")
-                .isNotEmpty()
-                .allSatisfy(ArchitectureTest::isNullMarked);
-        isNullMarked(all.getPackage("dev.muster.cli"));
-    }
-
-    private static void isNullMarked(JavaPackage of) {
-        assertThat(of.tryGetPackageInfo()).as(of.getName()).isPresent();
-        assertThat(of.isAnnotatedWith(NullMarked.class)).as(of.getName()).isTrue();
-    }
+    static final ArchRule packagesAreNullMarked = PackageRules.areNullMarked();
 }

@@ -4,6 +4,7 @@ package dev.muster.core.collect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.support.Seeds;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class OrderedMapTest {
     @Test
     void behavesLikeTreeMap() {
-        Random random = new Random(7);
+        Random random = new Random(Seeds.of("test.seed"));
         for (int round = 0; round < 50; round++) {
             OrderedMap<Integer, String> map = OrderedMap.empty();
             TreeMap<Integer, String> model = new TreeMap<>();
@@ -91,7 +92,7 @@ final class OrderedMapTest {
 
     @Test
     void isOrderedByRankThenByKey() {
-        Random random = new Random(7);
+        Random random = new Random(Seeds.of("test.seed"));
         OrderedMap<Integer, Integer> map = OrderedMap.rankedBy(key -> -(key / 10));
         TreeMap<Integer, Integer> model = new TreeMap<>(map::compare);
         for (int step = 0; step < 2_000; step++) {
@@ -120,7 +121,7 @@ final class OrderedMapTest {
 
     @Test
     void isBuiltFromSortedValues() {
-        Random random = new Random(7);
+        Random random = new Random(Seeds.of("test.seed"));
         for (int size = 0; size < 200; size++) {
             List<Integer> sorted = IntStream.range(0, size).boxed().toList();
             OrderedMap<Integer, String> map = OrderedMap.<Integer, String>empty()

@@ -4,6 +4,7 @@ package dev.muster.core.collect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.support.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,7 +21,7 @@ final class PersistentQueueTest {
 
     @Test
     void eachVersionStaysAsItWasMade() {
-        Random random = new Random(42);
+        Random random = new Random(Seeds.of("test.seed"));
         List<Version> versions = new ArrayList<>(List.of(new Version(PersistentQueue.empty(), List.of())));
         for (int step = 0; step < 5_000; step++) {
             // Usually the newest version, sometimes an older one whose next position is already used.

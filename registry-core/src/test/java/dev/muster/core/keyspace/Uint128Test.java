@@ -3,6 +3,7 @@ package dev.muster.core.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.support.Seeds;
 import java.math.BigInteger;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ final class Uint128Test {
 
     @Test
     void calculatesLikeBigInteger() {
-        Random random = new Random(5);
+        Random random = new Random(Seeds.of("test.seed"));
         for (int i = 0; i < ROUNDS; i++) {
             Uint128 one = number(random);
             Uint128 other = number(random);
