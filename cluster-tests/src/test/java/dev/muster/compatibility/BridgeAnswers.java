@@ -147,6 +147,7 @@ final class BridgeAnswers {
                 BodyHandlers.ofString());
     }
 
+    @SuppressWarnings("BanJNDI") // Justification: reads DNS records of a node of the test, and no objects.
     private void resolve() throws NamingException {
         Properties settings = new Properties();
         settings.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
