@@ -80,15 +80,26 @@ final class RestoreWithDeadEndpointTest {
             cluster.destroy();
             cluster.restore(backup);
 
-            await("both are listed in the next epoch")
-                    .atMost(TIMEOUT)
-                    .until(() -> view.current().orElseThrow().position().epochOrdinal() == 2
-                            && ids(view).equals(List.of("held", "kept"))
-                            && held.state() == State.REGISTERED
-                            && note().isEmpty());
+            awaitListed(2, view, held);
             assertThat(client.keyspace("invoice").next()).isNotEqualTo(number);
             assertThat(lockOnce(client)).isGreaterThan(fencingToken);
+
+            // This backup contains the event of the first restore.
+            Path later = cluster.backUp("t1.backup");
+            cluster.destroy();
+            cluster.restore(later);
+
+            awaitListed(3, view, held);
         }
+    }
+
+    private void awaitListed(long epoch, ServiceView view, Registration held) {
+        await("both are listed in epoch " + epoch)
+                .atMost(TIMEOUT)
+                .until(() -> view.current().orElseThrow().position().epochOrdinal() == epoch
+                        && ids(view).equals(List.of("held", "kept"))
+                        && held.state() == State.REGISTERED
+                        && note().isEmpty());
     }
 
     private static String tokenWithoutPermissionForEvents(AccessAdmin access) {

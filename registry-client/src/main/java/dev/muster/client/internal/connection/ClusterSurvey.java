@@ -26,9 +26,13 @@ public final class ClusterSurvey {
     /** How long each question waits for a silent node. */
     static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private static final ListEventsRequest RESTORE = ListEventsRequest.newBuilder()
+    /**
+     * From the oldest event on. A restored cluster begins with the at most 10,000 events of its backup, which may contain earlier
+     * restores, and a node examines 20,000 for a page. So one page is enough.
+     */
+    private static final ListEventsRequest RESTORES = ListEventsRequest.newBuilder()
             .setFilter(EventFilter.newBuilder().addTypes(EventType.EVENT_TYPE_RESTORED))
-            .setPageSize(1)
+            .setPageSize(1000)
             .build();
 
     /** A node that is ready, and its cluster. */
@@ -66,12 +70,13 @@ public final class ClusterSurvey {
         if (!epoch.isRestored()) {
             return CompletableFuture.completedFuture(epoch);
         }
-        return ask(address, EventsGrpc.getListMethod(), RESTORE)
+        return ask(address, EventsGrpc.getListMethod(), RESTORES)
                 .thenApply(answer -> answer
                         // A host name can lead to another node for each call.
                         .filter(page -> page.getHeader().getEpochId() == header.getEpochId())
-                        .flatMap(page -> page.getEventsList().stream().findFirst())
-                        .flatMap(Origin::of)
+                        .flatMap(page -> page.getEventsList().stream()
+                                .flatMap(event -> Origin.of(event, epoch.ordinal()).stream())
+                                .findFirst())
                         .map(origin -> new Epoch(clusterId, epoch.ordinal(), origin))
                         .orElse(epoch));
     }

@@ -32,13 +32,13 @@ record Epoch(String clusterId, long ordinal, @Nullable Origin origin) {
     record Origin(String clusterId, long timeMillis) {
         /** The cause is part of the replicated state, so it is the same in all releases. */
         private static final Pattern CAUSE =
-                Pattern.compile("epoch \\d+ begins with revision \\d+ of epoch \\d+ of cluster ([^;]+);.*");
+                Pattern.compile("epoch (\\d+) begins with revision \\d+ of epoch \\d+ of cluster ([^;]+);.*");
 
-        /** Reads an event of the type {@code RESTORED}. */
-        static Optional<Origin> of(Event restored) {
+        /** Reads an event of the type {@code RESTORED}. Empty if it has begun another epoch than this one. */
+        static Optional<Origin> of(Event restored, long ordinal) {
             Matcher cause = CAUSE.matcher(restored.getCause());
-            return cause.matches()
-                    ? Optional.of(new Origin(cause.group(1), restored.getTimeMillis()))
+            return cause.matches() && cause.group(1).equals(Long.toString(ordinal))
+                    ? Optional.of(new Origin(cause.group(2), restored.getTimeMillis()))
                     : Optional.empty();
         }
     }

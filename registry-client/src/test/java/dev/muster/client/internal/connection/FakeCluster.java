@@ -17,6 +17,7 @@ import dev.muster.v1.WatchHello;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 
 /**
  * A cluster of one node that accepts the streams that name it, or no cluster. It lists one instance, whose id is that of the
@@ -65,19 +66,26 @@ final class FakeCluster implements AutoCloseable {
     /** Creates a cluster that was restored at this time from a backup of the origin. */
     FakeCluster(String id, long ordinal, String origin, long timeMillis) {
         this(id, ordinal);
-        Event restored = Event.newBuilder()
+        // A backup contains the events of earlier restores.
+        List<Event> restores = LongStream.rangeClosed(2, ordinal)
+                .mapToObj(each -> each == ordinal ? restored(each, origin, timeMillis) : restored(each, "older", 1))
+                .toList();
+        node.listEvents = request -> {
+            originRequests.incrementAndGet();
+            return ListEventsResponse.newBuilder()
+                    .setHeader(header)
+                    .addAllEvents(restores.stream().limit(request.getPageSize()).toList())
+                    .build();
+        };
+    }
+
+    private static Event restored(long ordinal, String origin, long timeMillis) {
+        return Event.newBuilder()
                 .setType(EventType.EVENT_TYPE_RESTORED)
                 .setTimeMillis(timeMillis)
                 .setCause("epoch " + ordinal + " begins with revision 5 of epoch " + (ordinal - 1) + " of cluster "
                         + origin + "; sessions that ended with that: 1")
                 .build();
-        node.listEvents = request -> {
-            originRequests.incrementAndGet();
-            return ListEventsResponse.newBuilder()
-                    .setHeader(header)
-                    .addEvents(restored)
-                    .build();
-        };
     }
 
     /** Answers what has arrived on the streams. */
