@@ -97,6 +97,27 @@ final class LauncherIT {
     }
 
     @Test
+    void lockRefusesAnArgumentThatJavaWouldChange() throws Exception {
+        Map<String, String> real = Map.of("JAVA_HOME", System.getProperty("java.home"));
+        String latin1 = "\"$0\" lock job --endpoints 127.0.0.1:1 -- printf $'caf\\xe9'";
+
+        var result = Script.run(folder, real, "bash", "-c", latin1, LAUNCHER.toString());
+
+        assertThat(result.code()).isEqualTo(3);
+        assertThat(result.text()).contains("cannot be passed on unchanged");
+    }
+
+    @Test
+    void commandsLearnTheLocaleOfTheCaller() throws Exception {
+        assertThat(run(jdk("17"), Map.of("LC_ALL", "C"), "lock").lines()).contains("-Dmuster.locale=C");
+    }
+
+    @Test
+    void helpOfTheServerComesFromTheServer() throws Exception {
+        assertThat(run(jdk("17"), Map.of(), "help", "server").lines()).endsWith("dev.muster.server.Main", "--help");
+    }
+
+    @Test
     void lettersBeyondAsciiNeedNoLocale() throws Exception {
         Path jdk = jdk("17");
         Script.write(jdk.resolve("bin/java"), "#!/bin/sh\necho \"$LC_ALL\"\n");

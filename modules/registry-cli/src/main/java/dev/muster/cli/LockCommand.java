@@ -10,6 +10,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -68,6 +69,7 @@ final class LockCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        CommandText.check(command);
         return context.callWithClient(client -> {
             try (MusterLock lock = acquire(client)) {
                 return run(lock);
@@ -90,9 +92,8 @@ final class LockCommand implements Callable<Integer> {
         context.stop().passOn(signal -> {
             var unusedSignal = started.thenAccept(group -> group.signal(signal));
         });
-        Map<String, String> environment = Map.of("MUSTER_FENCING_TOKEN", Long.toString(lock.token()));
-        try (CommandGroup group =
-                CommandGroup.start(command, environment, lock.remainingTime().plus(timeForTheEnd()))) {
+        try (CommandGroup group = CommandGroup.start(
+                command, environment(lock), lock.remainingTime().plus(timeForTheEnd()))) {
             started.complete(group);
             CompletableFuture<Integer> exitCode = group.exitCode();
             var unused = lock.onLost(() -> lost.complete(null));
@@ -105,6 +106,12 @@ final class LockCommand implements Callable<Integer> {
             group.ends(timeForTheEnd());
             return ExitCode.LOCK_LOST.number();
         }
+    }
+
+    private static Map<String, String> environment(MusterLock lock) {
+        Map<String, String> environment = new HashMap<>(CommandText.localeOfCaller());
+        environment.put("MUSTER_FENCING_TOKEN", Long.toString(lock.token()));
+        return environment;
     }
 
     /** Keeps the deadline of the command shortly after the end of the lock, so that it also ends if this process is paused. */

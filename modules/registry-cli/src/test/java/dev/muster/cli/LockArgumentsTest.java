@@ -83,6 +83,17 @@ final class LockArgumentsTest {
         assertThat(received(List.of(all, body))).containsExactly(body, "@@x", body);
     }
 
+    @Test
+    void commandGetsTheLocaleOfTheCaller() throws IOException {
+        System.setProperty("muster.locale", "POSIX");
+        try {
+            assertThat(received(words("lock job -- sh -c"), List.of("\"$0\" $LC_ALL", command)))
+                    .containsExactly("POSIX");
+        } finally {
+            System.clearProperty("muster.locale");
+        }
+    }
+
     private static List<String> words(String line) {
         return List.of(line.split(" ", -1));
     }

@@ -27,6 +27,8 @@ final class EnvironmentReader {
             "MUSTER_CERT",
             "MUSTER_KEY",
             "MUSTER_DEBUG",
+            "MUSTER_LOG_LEVEL",
+            "MUSTER_RATIS_LOG_LEVEL",
             "MUSTER_HEAP",
             "MUSTER_JAVA_OPTS",
             "MUSTER_KEEPER_DATA",

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli;
+
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Keeps Java's decoding of text away from the command of {@code muster lock}. Stateless. */
+final class CommandText {
+    /** What Java puts in place of bytes that it cannot decode. */
+    private static final String REPLACEMENT = "\uFFFD";
+
+    private static final Path RAW_ARGUMENTS = Path.of("/proc/self/cmdline");
+
+    private CommandText() {}
+
+    /** Refuses a command that would get other bytes than the caller has given. */
+    static void check(List<String> command) {
+        for (String word : command) {
+            if (word.contains(REPLACEMENT) && !wasGiven(word)) {
+                throw new CliException(
+                        ExitCode.INVALID,
+                        "the argument '" + word + "' of the command cannot be passed on unchanged (expected: UTF-8);"
+                                + " put the command into a script");
+            }
+        }
+    }
+
+    /** Returns the caller's {@code LC_ALL}, which the launcher may have replaced. */
+    static Map<String, String> localeOfCaller() {
+        String locale = System.getProperty("muster.locale", "");
+        return locale.isEmpty() ? Map.of() : Map.of("LC_ALL", locale);
+    }
+
+    private static boolean wasGiven(String word) {
+        String bytes = new String(word.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        try {
+            return Files.readString(RAW_ARGUMENTS, StandardCharsets.ISO_8859_1).contains("\0" + bytes + "\0");
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+}
