@@ -75,7 +75,6 @@ final class MembershipTest {
                 .setting("election.timeout=300ms")
                 .nodes(2)
                 .laterNodes(3)
-                .setting("election.timeout=300ms")
                 .start()) {
             ClusterAdmin admin = cluster.admin();
             Workload writers = cluster.startWriters(1).awaitMore(20);

@@ -47,6 +47,7 @@ final class ReplacedEndpointTest {
                 client.register(instance("kept-" + node));
                 clients.add(client);
             }
+            clients.forEach(client -> awaitAllKnown(client, cluster));
             List<TestNode> order = new ArrayList<>(cluster.nodes());
             Collections.shuffle(order, new Random(SEED));
             for (TestNode old : order) {
