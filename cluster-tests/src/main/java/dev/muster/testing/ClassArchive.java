@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing;
 
-
 import dev.muster.client.Change;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;

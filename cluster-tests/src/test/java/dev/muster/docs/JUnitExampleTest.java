@@ -12,8 +12,8 @@ final class JUnitExampleTest {
         assertThat(Document.of("docs/JAVA.md").blocks("java"))
                 .filteredOn(example -> example.contains("MusterExtension"))
                 .isNotEmpty()
-                .allSatisfy(example -> assertThat(Repository.read(
-                                Repository.path("integrations/muster-testing/src/test/java/dev/muster/junit/PaymentsIT.java")))
+                .allSatisfy(example -> assertThat(Repository.read(Repository.path(
+                                "integrations/muster-testing/src/test/java/dev/muster/junit/PaymentsIT.java")))
                         .contains(example));
     }
 }
