@@ -45,10 +45,10 @@ import dev.muster.client.internal.lock.GrpcLocks;
 import dev.muster.client.internal.lock.LockAttempt;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.BlockingCalls;
-import dev.muster.client.internal.loop.CallbackExecutor;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.NettyEventLoop;
+import dev.muster.client.internal.loop.Worker;
 import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.registration.Claim;
 import dev.muster.client.internal.registration.GrpcRegistrations;
@@ -110,8 +110,8 @@ final class GrpcClient implements MusterClient {
     private final EventLoop loop;
     private final BlockingCalls blocking;
     private final RandomGenerator random;
-    private final CallbackExecutor callbacks = new CallbackExecutor("muster-client-callbacks");
-    private final CallbackExecutor diskExecutor = new CallbackExecutor("muster-client-disk");
+    private final Worker callbacks;
+    private final Worker disk;
     private final NodePool nodePool;
     private final ConnectionMonitor monitor;
     private final Session session;
@@ -136,6 +136,8 @@ final class GrpcClient implements MusterClient {
         this.loop = loop;
         this.blocking = new BlockingCalls(loop, options.requestTimeout());
         this.random = random;
+        callbacks = loop.newWorker("muster-client-callbacks");
+        disk = loop.newWorker("muster-client-disk");
         nodePool = new NodePool(options.endpoints(), connector, loop, random, this::refreshMembers);
         calls = new UnaryCalls(loop, nodePool, options.requestTimeout(), random);
         reads = new GrpcReads(options, loop, blocking, calls);
@@ -154,9 +156,8 @@ final class GrpcClient implements MusterClient {
         registrations = new GrpcRegistrations(options, loop, blocking, session, random, callbacks);
         discovery = new Discovery(loop, nodePool, calls, random, session::moveToLeader);
         watchStream = new WatchStream(loop, nodePool, home, monitor, options.clientName(), backoff());
-        diskCache = options.diskCache()
-                .map(folder -> new DiskCache(folder, diskExecutor))
-                .orElse(null);
+        diskCache =
+                options.diskCache().map(folder -> new DiskCache(folder, disk)).orElse(null);
         keyspaces = new GrpcKeyspaces(calls, blocking);
         cluster = new GrpcClusterAdmin(calls, blocking, options.endpoints());
         access = new GrpcAccessAdmin(calls, blocking, cluster::members);
@@ -476,7 +477,9 @@ final class GrpcClient implements MusterClient {
                 .map(PrefetchedKeys::closeAsync)
                 .toArray(CompletableFuture[]::new);
         watchStream.writeFinalLists();
-        CompletableFuture<Void> listsWritten = CompletableFuture.runAsync(() -> {}, diskExecutor);
+        CompletableFuture<Void> listsWritten = CompletableFuture.runAsync(() -> {}, disk);
+        // A later write could outlive close(), when the application may already delete the folder.
+        disk.close();
         CompletableFuture<Void> sessionEnded =
                 CompletableFuture.allOf(returnedKeys).thenCompose(nothing -> session.end());
         Futures.whenDone(
@@ -493,7 +496,6 @@ final class GrpcClient implements MusterClient {
         calls.close();
         nodePool.close();
         callbacks.close();
-        diskExecutor.close();
         closeLoop(MAX_TERMINATION_POLLS);
         LOG.debug("client {} is closed", options.clientName());
     }

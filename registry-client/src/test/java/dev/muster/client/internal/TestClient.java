@@ -136,6 +136,8 @@ public final class TestClient implements AutoCloseable {
             return closing.isDone();
         });
         closing.join();
+        // The clock has jumped over the time for which the client waits for the disk.
+        await().until(() -> loop.hasEnded("muster-client-disk"));
         loop.close();
     }
 }

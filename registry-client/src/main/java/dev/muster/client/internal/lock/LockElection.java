@@ -5,9 +5,9 @@ import dev.muster.client.Candidate;
 import dev.muster.client.Election;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterLock;
-import dev.muster.client.internal.loop.CallbackExecutor;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.loop.Worker;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
@@ -30,7 +30,7 @@ final class LockElection implements Election {
     private final EventLoop loop;
     private final Function<LockRequest, CompletableFuture<MusterLock>> locks;
     private final Consumer<LockElection> onEnd;
-    private final CallbackExecutor executor;
+    private final Worker executor;
 
     private volatile boolean closed;
     private volatile @Nullable CompletableFuture<MusterLock> attempt;
@@ -51,7 +51,7 @@ final class LockElection implements Election {
         this.loop = loop;
         this.locks = locks;
         this.onEnd = onEnd;
-        this.executor = new CallbackExecutor("muster-election-" + name);
+        this.executor = loop.newWorker("muster-election-" + name);
     }
 
     void start() {

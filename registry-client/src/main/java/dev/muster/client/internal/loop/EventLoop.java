@@ -29,6 +29,9 @@ public interface EventLoop {
     /** Returns whether the caller runs on this loop, where it must not block. */
     boolean inLoop();
 
+    /** Creates a worker for tasks that may block. {@code name} is the name of its thread. */
+    Worker newWorker(String name);
+
     /** Ends the thread after the current task. */
     void close();
 

@@ -91,6 +91,11 @@ public final class NettyEventLoop implements EventLoop {
     }
 
     @Override
+    public Worker newWorker(String name) {
+        return new ThreadWorker(name);
+    }
+
+    @Override
     public void close() {
         closed = true;
         endThread();

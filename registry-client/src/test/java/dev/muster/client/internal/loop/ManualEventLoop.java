@@ -4,8 +4,10 @@ package dev.muster.client.internal.loop;
 import io.grpc.SynchronizationContext;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -28,6 +30,7 @@ public final class ManualEventLoop implements EventLoop {
     private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
     private final AtomicLong now = new AtomicLong(1_000_000_000L);
+    private final Map<String, ThreadWorker> workers = new ConcurrentHashMap<>();
     private volatile @Nullable Thread owner;
     private long nextOrder;
 
@@ -85,6 +88,18 @@ public final class ManualEventLoop implements EventLoop {
     @Override
     public boolean inLoop() {
         return Thread.currentThread() == owner;
+    }
+
+    @Override
+    public Worker newWorker(String name) {
+        ThreadWorker worker = new ThreadWorker(name);
+        workers.put(name, worker);
+        return worker;
+    }
+
+    /** Returns whether the newest worker of this name is closed and has run its last task. */
+    public boolean hasEnded(String worker) {
+        return workers.get(worker).hasEnded();
     }
 
     @Override

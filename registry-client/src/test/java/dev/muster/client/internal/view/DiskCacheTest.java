@@ -12,7 +12,6 @@ import dev.muster.client.ServiceView;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.TestClient;
-import dev.muster.client.internal.loop.CallbackExecutor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -115,8 +115,7 @@ class DiskCacheTest {
         storeList("a");
         Path file = file();
         byte[] good = Files.readAllBytes(file);
-        CallbackExecutor disk = new CallbackExecutor("test-disk");
-        DiskCache cache = new DiskCache(folder.resolve("cache"), disk);
+        DiskCache cache = new DiskCache(folder.resolve("cache"), Runnable::run);
         assertThat(done(cache.read("default", "payments"))).isPresent();
         for (int i = 0; i < good.length; i++) {
             byte[] damaged = good.clone();
@@ -127,32 +126,27 @@ class DiskCacheTest {
         }
         Files.write(file, java.util.Arrays.copyOf(good, good.length / 2));
         assertThat(done(cache.read("default", "payments"))).isEmpty();
-        disk.close();
     }
 
     @Test
     void fileOfAnotherServiceIsNotUsed() throws IOException {
         storeList("a");
         Files.copy(file(), file().resolveSibling("default@orders.list"));
-        CallbackExecutor disk = new CallbackExecutor("test-disk");
 
-        assertThat(done(new DiskCache(folder.resolve("cache"), disk).read("default", "orders")))
+        assertThat(done(new DiskCache(folder.resolve("cache"), Runnable::run).read("default", "orders")))
                 .isEmpty();
-        disk.close();
     }
 
     @Test
     void noNameLeadsOutOfTheFolderAndOnlyTheOwnerHasAccess() throws IOException {
         storeList("a");
-        CallbackExecutor disk = new CallbackExecutor("test-disk");
-        DiskCache cache = new DiskCache(folder.resolve("cache/inner"), disk);
+        DiskCache cache = new DiskCache(folder.resolve("cache/inner"), Runnable::run);
 
         assertThat(done(cache.read("..", "../default@payments"))).isEmpty();
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("cache"))))
                 .isEqualTo("rwx------");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
                 .isEqualTo("rw-------");
-        disk.close();
     }
 
     @Test
@@ -205,6 +199,27 @@ class DiskCacheTest {
 
             assertThat(storedIds()).containsExactly("b");
         }
+    }
+
+    @Test
+    void nothingIsWrittenAfterCloseHasReturned() {
+        long atClose;
+        try (TestClient job = client()) {
+            ServiceView view = job.client.view("payments");
+            FakeWatch stream = node.nextWatch();
+            stream.answerHello();
+            stream.snapshot(stream.subscription().getWatch(), 10, "a");
+            done(view.ready());
+            // The node does not answer, so closing takes its whole time.
+            job.startWrite("unanswered");
+            CompletableFuture<Void> closing = CompletableFuture.runAsync(job.client::close);
+            await().until(() -> job.loop.hasEnded("muster-client-disk"));
+            atClose = storedConfirmationTime();
+            assertThat(closing).isNotDone();
+            job.loop.advance(TestClient.TIMEOUT);
+        }
+
+        assertThat(storedConfirmationTime()).isEqualTo(atClose);
     }
 
     @Test

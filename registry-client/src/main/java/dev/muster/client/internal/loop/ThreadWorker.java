@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.loop;
 
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -9,18 +8,15 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs tasks that may block, for example listeners of the application or disk access, on one daemon thread. Blocking
- * there does not delay keep-alives. The thread ends while there is no work. Thread-safe.
- */
-public final class CallbackExecutor implements Executor {
-    private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
+/** A worker with one daemon thread, which ends while there is no work. Thread-safe. */
+final class ThreadWorker implements Worker {
+    private static final Logger LOG = LoggerFactory.getLogger(ThreadWorker.class);
     private static final long IDLE_SECONDS = 5;
 
     private final ThreadPoolExecutor executor;
 
     /** {@code name} is the name of the thread. */
-    public CallbackExecutor(String name) {
+    ThreadWorker(String name) {
         executor = new ThreadPoolExecutor(
                 1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> thread(work, name));
         executor.allowCoreThreadTimeOut(true);
@@ -35,9 +31,14 @@ public final class CallbackExecutor implements Executor {
         }
     }
 
-    /** Runs the waiting tasks, then ends the thread. */
+    @Override
     public void close() {
         executor.shutdown();
+    }
+
+    /** Returns whether the worker is closed and has run its last task. */
+    boolean hasEnded() {
+        return executor.isTerminated();
     }
 
     private static Thread thread(Runnable work, String name) {

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.loop;
+
+import java.util.concurrent.Executor;
+
+/**
+ * Runs tasks that may block, for example listeners of the application or disk access, one after the other. Blocking
+ * there delays neither the {@link EventLoop} nor another worker. Thread-safe.
+ */
+public interface Worker extends Executor {
+    /** Ends the worker after the tasks that wait. Later tasks are dropped. */
+    void close();
+}
