@@ -49,6 +49,7 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage(
                     "dev.muster.core..", "dev.muster.server..", "dev.muster.internal..", "org.apache.ratis.."));
 
+    /** The service loader creates the provider, and the simulation creates clients. */
     @ArchTest
     static final ArchRule INTERNALS_ARE_HIDDEN = classes()
             .that()
@@ -57,6 +58,8 @@ class ArchitectureTest {
             .areTopLevelClasses()
             .and()
             .doNotHaveSimpleName("GrpcClientProvider")
+            .and()
+            .doNotHaveSimpleName("GrpcClient")
             .and()
             .doNotHaveSimpleName("package-info")
             .should()

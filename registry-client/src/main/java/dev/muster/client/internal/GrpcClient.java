@@ -11,8 +11,6 @@ import dev.muster.client.Consistency;
 import dev.muster.client.Election;
 import dev.muster.client.EventLog;
 import dev.muster.client.Explanations;
-import dev.muster.client.Keyspace;
-import dev.muster.client.Keyspaces;
 import dev.muster.client.LockHolder;
 import dev.muster.client.LockRequest;
 import dev.muster.client.LookupQuery;
@@ -97,7 +95,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The {@link NodePool} selects the node for each of them.
  */
-final class GrpcClient implements MusterClient {
+public final class GrpcClient implements MusterClient {
     /** How long {@link #close} waits for the registry while there is no connection. */
     static final Duration DISCONNECTED_CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -125,12 +123,14 @@ final class GrpcClient implements MusterClient {
     private final GrpcEventLog events;
     private final Backups backups;
     private final @Nullable DiskCache diskCache;
-    private final Keyspaces keyspaces;
+    private final GrpcKeyspaces keyspaces;
     private final ConcurrentMap<String, PrefetchedKeys> openKeyspaces = new ConcurrentHashMap<>();
     private final GrpcLocks locks;
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    GrpcClient(
+    /** Creates a client that takes its time and threads from the loop, and its channels from the connector. */
+    public GrpcClient(
             ClientOptions options, EventLoop loop, RandomGenerator random, Function<String, ManagedChannel> connector) {
         this.options = options;
         this.loop = loop;
@@ -407,7 +407,7 @@ final class GrpcClient implements MusterClient {
     // ---- keyspaces --------------------------------------------------------------------------------------------------
 
     @Override
-    public Keyspace keyspace(String name) {
+    public PrefetchedKeys keyspace(String name) {
         Objects.requireNonNull(name, "name");
         checkOpen();
         return openKeyspaces.computeIfAbsent(
@@ -422,7 +422,7 @@ final class GrpcClient implements MusterClient {
     }
 
     @Override
-    public Keyspaces keyspaces() {
+    public GrpcKeyspaces keyspaces() {
         checkOpen();
         return keyspaces;
     }
@@ -460,15 +460,21 @@ final class GrpcClient implements MusterClient {
 
     @Override
     public void close() {
-        if (closed.compareAndSet(false, true)) {
-            CompletableFuture<Void> ended = new CompletableFuture<>();
-            Futures.whenDone(ended, (nothing, failure) -> loop.execute(this::release));
-            loop.execute(() -> endSession(ended));
-            blocking.awaitClosed(ended);
+        if (!closed.get()) {
+            blocking.awaitClosed(closeAsync());
         }
     }
 
-    private void endSession(CompletableFuture<Void> ended) {
+    /** Asynchronous form of {@link #close}. */
+    public CompletableFuture<Void> closeAsync() {
+        if (closed.compareAndSet(false, true)) {
+            Futures.whenDone(ended, (nothing, failure) -> loop.execute(this::release));
+            loop.execute(this::endSession);
+        }
+        return ended.copy();
+    }
+
+    private void endSession() {
         registrations.clientClosed();
         Duration timeout = session.isOpen() || options.requestTimeout().compareTo(DISCONNECTED_CLOSE_TIMEOUT) < 0
                 ? options.requestTimeout()

@@ -18,7 +18,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -154,8 +153,7 @@ public final class UnaryCalls {
                 return;
             }
             address = fixedAddress == null ? nodePool.readAddress() : fixedAddress;
-            CallOptions options =
-                    CallOptions.DEFAULT.withDeadlineAfter(remainingTime().toNanos(), TimeUnit.NANOSECONDS);
+            CallOptions options = CallOptions.DEFAULT.withDeadline(loop.deadlineAfter(remainingTime()));
             try {
                 ClientCalls.asyncUnaryCall(
                         nodePool.channel(address).newCall(method, options), request, new ResponseObserver());

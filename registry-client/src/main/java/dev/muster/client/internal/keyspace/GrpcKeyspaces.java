@@ -9,6 +9,7 @@ import dev.muster.client.Keyspaces;
 import dev.muster.client.LedgerRange;
 import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.client.internal.loop.Futures;
 import dev.muster.v1.KeyspacesGrpc;
 import dev.muster.v1.LedgerRequest;
 import dev.muster.v1.LedgerResponse;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 
 /** Administration of keyspaces by unary calls. Thread-safe. */
 public final class GrpcKeyspaces implements Keyspaces {
@@ -33,22 +35,33 @@ public final class GrpcKeyspaces implements Keyspaces {
 
     @Override
     public KeyspaceInfo create(KeyspaceSpec spec) {
+        return blocking.await(createAsync(spec));
+    }
+
+    /** Asynchronous form of {@link #create}. */
+    public CompletableFuture<KeyspaceInfo> createAsync(KeyspaceSpec spec) {
         Objects.requireNonNull(spec, "spec");
-        return KeyspaceMapper.keyspaceInfo(
-                blocking.await(calls.write(KeyspacesGrpc.getCreateMethod(), KeyspaceMapper.createKeyspace(spec)))
-                        .getKeyspace());
+        return Futures.forCaller(
+                calls.write(KeyspacesGrpc.getCreateMethod(), KeyspaceMapper.createKeyspace(spec)),
+                created -> KeyspaceMapper.keyspaceInfo(created.getKeyspace()));
     }
 
     @Override
     public KeyspaceInfo resume(String name, Key from) {
+        return blocking.await(resumeAsync(name, from));
+    }
+
+    /** Asynchronous form of {@link #resume}. */
+    public CompletableFuture<KeyspaceInfo> resumeAsync(String name, Key from) {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(from, "from");
         ResumeKeyspaceRequest request = ResumeKeyspaceRequest.newBuilder()
                 .setKeyspace(name)
                 .setFrom(KeyspaceMapper.number(from))
                 .build();
-        return KeyspaceMapper.keyspaceInfo(blocking.await(calls.write(KeyspacesGrpc.getResumeMethod(), request))
-                .getKeyspace());
+        return Futures.forCaller(
+                calls.write(KeyspacesGrpc.getResumeMethod(), request),
+                resumed -> KeyspaceMapper.keyspaceInfo(resumed.getKeyspace()));
     }
 
     @Override

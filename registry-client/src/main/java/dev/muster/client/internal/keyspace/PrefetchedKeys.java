@@ -116,12 +116,21 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
         return index >= 0 && buffer.isValid(loop.nanoTime()) ? buffer.key(index) : null;
     }
 
+    /** Like {@link #next}, without waiting. If no number is available, it returns null and fetches a set. */
+    public @Nullable Key tryNext() {
+        checkOpen();
+        Key key = activateBuffer() ? poll() : null;
+        if (key == null) {
+            loop.execute(this::fetch);
+        }
+        return key;
+    }
+
     private Key await(Duration limit) {
         long deadline = loop.nanoTime() + limit.toNanos();
         while (true) {
             CompletableFuture<Void> next = stateChange;
-            checkOpen();
-            Key key = activateBuffer() ? poll() : null;
+            Key key = tryNext();
             if (key != null) {
                 return key;
             }
@@ -130,7 +139,6 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
                         "no prefetched number is available, and waiting on the client's I/O thread would never"
                                 + " end (expected: a call from another thread)");
             }
-            loop.execute(this::fetch);
             await(next, deadline - loop.nanoTime(), limit);
         }
     }
@@ -173,11 +181,16 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
 
     @Override
     public KeySet nextSet(int size) {
+        return blocking.await(nextSetAsync(size));
+    }
+
+    /** Asynchronous form of {@link #nextSet}. */
+    public CompletableFuture<KeySet> nextSetAsync(int size) {
         checkOpen();
         long deadline = loop.nanoTime() + timeout.toNanos();
         PendingWrite write =
                 session.submit(PendingWrite.withDeadline(deadline, history -> KeyspaceMapper.nextKeySet(name, size)));
-        return blocking.await(Futures.forCaller(write.answer(), KeyspaceMapper::keySet));
+        return Futures.forCaller(write.answer(), KeyspaceMapper::keySet);
     }
 
     // ---- fetching -------------------------------------------------------------------------------------------------

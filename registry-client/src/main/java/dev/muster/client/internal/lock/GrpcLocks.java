@@ -19,11 +19,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -36,9 +37,9 @@ public final class GrpcLocks {
     private final Dependencies client;
     private final String clientName;
     private final Function<String, LiveView> views;
-    private final Set<LockAttempt> attempts = ConcurrentHashMap.newKeySet();
-    private final Set<HeldLock> held = ConcurrentHashMap.newKeySet();
-    private final Set<LockElection> elections = ConcurrentHashMap.newKeySet();
+    private final Set<LockAttempt> attempts = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final Set<HeldLock> held = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final Set<LockElection> elections = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** What locks need of their client. */
     public record Dependencies(
@@ -82,9 +83,9 @@ public final class GrpcLocks {
      * the event loop.
      */
     public CompletableFuture<Void> closeAsync() {
-        elections.forEach(LockElection::end);
-        attempts.forEach(attempt -> attempt.fail(ErrorMapper.clientClosed()));
-        return CompletableFuture.allOf(held.stream()
+        List.copyOf(elections).forEach(LockElection::end);
+        List.copyOf(attempts).forEach(attempt -> attempt.fail(ErrorMapper.clientClosed()));
+        return CompletableFuture.allOf(List.copyOf(held).stream()
                 .filter(lock -> !lock.isKept())
                 .map(HeldLock::closeAsync)
                 .toArray(CompletableFuture[]::new));

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #keepFor} moves the lock to a lease that nobody renews. The methods of {@link MusterLock} are thread-safe, the rest is
  * confined to the event loop.
  */
-final class HeldLock implements MusterLock {
+public final class HeldLock implements MusterLock {
     private static final Logger LOG = LoggerFactory.getLogger(HeldLock.class);
 
     /** Renewals in one ttl. At least four can fail before the lock is lost. */
@@ -129,6 +129,11 @@ final class HeldLock implements MusterLock {
 
     @Override
     public void keepFor(Duration time) {
+        client.blocking().await(keepForAsync(time));
+    }
+
+    /** Asynchronous form of {@link #keepFor}. An interrupt of that method cancels the result. */
+    public CompletableFuture<?> keepForAsync(Duration time) {
         if (time.isZero() || time.isNegative()) {
             throw new IllegalArgumentException("time: " + time + " (expected: more than 0)");
         }
@@ -138,7 +143,7 @@ final class HeldLock implements MusterLock {
             keptUntil = end;
             keep(end, kept);
         });
-        client.blocking().await(kept);
+        return kept;
     }
 
     /** Whether the lock outlives its client. */
@@ -201,7 +206,7 @@ final class HeldLock implements MusterLock {
     }
 
     /** Completes when the registry has answered, or the request timeout has passed. */
-    CompletableFuture<Void> closeAsync() {
+    public CompletableFuture<Void> closeAsync() {
         ended = true;
         loop.execute(this::end);
         return released;

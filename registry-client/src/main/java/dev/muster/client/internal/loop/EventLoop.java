@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.loop;
 
+import io.grpc.Deadline;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The single thread that owns all mutable state of a client, with its timers. Tasks run one after the other in
@@ -25,6 +27,11 @@ public interface EventLoop {
      * one.
      */
     long epochMillis();
+
+    /** Returns the deadline of a call, on the clock by which the channels of this client measure it. */
+    default Deadline deadlineAfter(Duration time) {
+        return Deadline.after(time.toNanos(), TimeUnit.NANOSECONDS);
+    }
 
     /** Returns whether the caller runs on this loop, where it must not block. */
     boolean inLoop();
