@@ -24,9 +24,11 @@ final class ArchitectureTest {
             noClasses().should().dependOnClassesThat().resideInAPackage("dev.muster.server..");
 
     @ArchTest
-    static final ArchRule onlyDnsUsesNetty = noClasses()
+    static final ArchRule onlyDnsAndItsThreadsUseNetty = noClasses()
             .that()
             .resideOutsideOfPackage("dev.muster.bridge.dns..")
+            .and()
+            .doNotBelongToAnyOf(IoThreads.class)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");

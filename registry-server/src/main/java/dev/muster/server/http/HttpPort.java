@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
+import dev.muster.bridge.IoThreads;
 import dev.muster.server.rpc.BoundedServerChannel;
 import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.tls.NodeTls;
@@ -10,12 +11,9 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -32,8 +30,7 @@ public final class HttpPort implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 10_000;
     private static final long STOP_MILLIS = 400;
 
-    private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("muster-http", true), NioIoHandler.newFactory());
+    private final EventLoopGroup thread = new IoThreads("muster-http", 1);
     private final InetSocketAddress address;
 
     private HttpPort(InetSocketAddress address, FileDescriptors share, ChannelInitializer<SocketChannel> initializer)

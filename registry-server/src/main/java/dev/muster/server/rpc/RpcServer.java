@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
+import dev.muster.bridge.IoThreads;
 import dev.muster.bridge.xds.DiscoveryService;
 import dev.muster.core.Limits;
 import dev.muster.core.catalog.ServiceEntry;
@@ -48,8 +49,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
@@ -135,8 +134,8 @@ public final class RpcServer implements AutoCloseable {
         this.metrics = metrics;
         this.tracer = new CallTracer(metrics.calls());
         this.failures = failures;
-        this.acceptor = group("accept", 1);
-        this.connections = group("io", config.ioThreads());
+        this.acceptor = new IoThreads("muster-accept", 1);
+        this.connections = new IoThreads("muster-io", config.ioThreads());
         this.replyThreads = new ThreadPoolExecutor(
                 REPLY_THREADS,
                 REPLY_THREADS,
@@ -403,10 +402,5 @@ public final class RpcServer implements AutoCloseable {
     @SuppressWarnings("deprecation")
     private static BindableService reflectionForOlderTools() {
         return ProtoReflectionService.newInstance();
-    }
-
-    private static EventLoopGroup group(String name, int threads) {
-        return new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory("muster-" + name, true), NioIoHandler.newFactory());
     }
 }

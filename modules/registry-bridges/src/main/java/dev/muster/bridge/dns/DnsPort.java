@@ -2,6 +2,7 @@
 package dev.muster.bridge.dns;
 
 import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.IoThreads;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -13,9 +14,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
@@ -23,7 +22,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -49,8 +47,7 @@ public final class DnsPort implements AutoCloseable {
     private static final int IDLE_SECONDS = 10;
     private static final long STOP_MILLIS = 400;
 
-    private final EventLoopGroup thread =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("muster-dns", true), NioIoHandler.newFactory());
+    private final EventLoopGroup thread = new IoThreads("muster-dns", 1);
     private final IntSupplier maxConnections;
     private final DnsResponder responder;
     private final InetSocketAddress address;
