@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.testing.simulation.network;
+
+import dev.muster.testing.simulation.kernel.Host;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A channel to one address, with the states of gRPC's channels. Calls wait while it connects, which lasts as long as the process at the
+ * address hangs. After a failed attempt they fail at once, until a later attempt succeeds.
+ */
+final class SimulatedChannel extends ManagedChannel {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** This and the next two are from gRPC's "Connection Backoff Protocol". */
+    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(1);
+
+    private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(2);
+    private static final double BACKOFF_FACTOR = 1.6;
+
+    private final SimulatedNetwork network;
+    private final Host host;
+    private final String address;
+    private final Set<ClientEnd<?, ?>> calls = new LinkedHashSet<>();
+    private ConnectivityState state = ConnectivityState.IDLE;
+    private @Nullable Connection connection;
+    private Status lastFailure = Status.UNAVAILABLE;
+    private Duration backoff = FIRST_BACKOFF;
+    private boolean connecting;
+    private boolean shutdown;
+
+    SimulatedChannel(SimulatedNetwork network, Host host, String address) {
+        this.network = network;
+        this.host = host;
+        this.address = address;
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+        return new ClientEnd<>(this, host, method, options);
+    }
+
+    void start(ClientEnd<?, ?> call) {
+        if (shutdown) {
+            call.fail(Status.UNAVAILABLE.withDescription("Channel shutdown invoked"));
+        } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
+            call.fail(lastFailure);
+        } else {
+            calls.add(call);
+            if (state == ConnectivityState.READY && connection != null) {
+                call.begin(connection);
+            } else {
+                state = ConnectivityState.CONNECTING;
+                connect();
+            }
+        }
+    }
+
+    void ended(ClientEnd<?, ?> call) {
+        calls.remove(call);
+        closeIfUnused();
+    }
+
+    private void connect() {
+        if (!connecting && !isTerminated() && state != ConnectivityState.READY && state != ConnectivityState.IDLE) {
+            connecting = true;
+            host.schedule(network.delay(), this::knock);
+        }
+    }
+
+    private void knock() {
+        String machine = network.machine(address);
+        Optional<SimulatedNetwork.Port> port = network.port(address);
+        if (!network.reaches(host.name(), machine) || !network.reaches(machine, host.name())) {
+            host.schedule(CONNECT_TIMEOUT, () -> failed("connection timed out"));
+        } else if (port.isEmpty()) {
+            failed("Connection refused");
+        } else {
+            Connection opened = new Connection(network, host, port.get(), this::lost);
+            connection = opened;
+            // The operating system has accepted it. The channel is ready when the process has answered.
+            opened.toServer(() -> opened.toClient(() -> ready(opened)));
+            closeIfUnused();
+        }
+    }
+
+    private void ready(Connection opened) {
+        connecting = false;
+        state = ConnectivityState.READY;
+        backoff = FIRST_BACKOFF;
+        List.copyOf(calls).forEach(call -> call.begin(opened));
+    }
+
+    private void failed(String why) {
+        backOff(Status.UNAVAILABLE
+                .withDescription("io exception")
+                .withCause(new ConnectException(why + ": " + address)));
+    }
+
+    private void lost() {
+        connection = null;
+        Status status = Status.UNAVAILABLE.withDescription("Network closed for unknown reason");
+        if (connecting) {
+            backOff(status);
+        } else {
+            state = ConnectivityState.IDLE;
+            failAll(status);
+        }
+    }
+
+    private void backOff(Status failure) {
+        connecting = false;
+        state = ConnectivityState.TRANSIENT_FAILURE;
+        lastFailure = failure;
+        host.schedule(backoff, this::connect);
+        backoff = Duration.ofNanos(Math.min((long) (backoff.toNanos() * BACKOFF_FACTOR), LONGEST_BACKOFF.toNanos()));
+        failAll(failure);
+    }
+
+    private void failAll(Status status) {
+        List.copyOf(calls).forEach(call -> call.fail(status));
+    }
+
+    private void closeIfUnused() {
+        if (isTerminated() && connection != null) {
+            connection.close();
+        }
+    }
+
+    @Override
+    public void resetConnectBackoff() {
+        backoff = FIRST_BACKOFF;
+        connect();
+    }
+
+    @Override
+    public ConnectivityState getState(boolean requestConnection) {
+        if (requestConnection && state == ConnectivityState.IDLE && !shutdown) {
+            state = ConnectivityState.CONNECTING;
+            connect();
+        }
+        return shutdown ? ConnectivityState.SHUTDOWN : state;
+    }
+
+    @Override
+    public String authority() {
+        return address;
+    }
+
+    @Override
+    public ManagedChannel shutdown() {
+        shutdown = true;
+        closeIfUnused();
+        return this;
+    }
+
+    @Override
+    public ManagedChannel shutdownNow() {
+        shutdown();
+        failAll(Status.UNAVAILABLE.withDescription("Channel shutdownNow invoked"));
+        return this;
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return shutdown;
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return shutdown && calls.isEmpty();
+    }
+
+    /** Does not wait: nothing happens while the only thread is here. */
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+        return isTerminated();
+    }
+}
