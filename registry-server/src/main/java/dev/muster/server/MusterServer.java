@@ -105,7 +105,7 @@ public final class MusterServer implements AutoCloseable {
         this.founding = new Founding(folder, configuredPeers(), calls, LOG::info);
         this.peerRequests = new PeerRequestHandler(folder, founding);
         this.rpc = openClientPort();
-        rpc.acceptLocalOperator(OperatorToken.create(folder.operatorTokenFile(), random));
+        rpc.services().acceptLocalOperator(OperatorToken.create(folder.operatorTokenFile(), random));
         LoopbackAddressCheck.problem(
                         config.listen(),
                         rpc.address(),
@@ -195,7 +195,7 @@ public final class MusterServer implements AutoCloseable {
         bridges.follow(started);
         awaitEpoch(identity.clusterId(), started);
         health.setMember(identity.phase() == Identity.Phase.MEMBER);
-        services = RegistryServices.start(started, rpc, calls, eventHistoryOptions(), this::taskFailed);
+        services = RegistryServices.start(started, rpc.services(), calls, eventHistoryOptions());
         catchUp.follow(started, () -> health.notReady(started).isEmpty(), loop);
         founding.join(started::isVoter);
         health.setMember(true);

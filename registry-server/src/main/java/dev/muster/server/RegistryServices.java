@@ -14,10 +14,10 @@ import dev.muster.server.peer.LeaderLocator;
 import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
-import dev.muster.server.rpc.RpcServer;
+import dev.muster.server.rpc.RpcServices;
 import dev.muster.server.rpc.service.Backend;
-import dev.muster.server.task.TaskFailureListener;
-import dev.muster.server.task.ThreadEventLoop;
+import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.Platform;
 import dev.muster.server.watch.WatchHub;
 
 /**
@@ -25,25 +25,21 @@ import dev.muster.server.watch.WatchHub;
  * {@link #start} also makes them available on the client port. Thread-safe.
  */
 public final class RegistryServices implements AutoCloseable {
-    private final ThreadEventLoop leaseLoop;
-    private final ThreadEventLoop watchLoop;
-    private final ThreadEventLoop eventLoop;
+    private final EventLoop leaseLoop;
+    private final EventLoop watchLoop;
+    private final EventLoop eventLoop;
     private final LeaderLink leaderLink;
     private final EventHistory events;
 
-    private RegistryServices(
-            Replica replica,
-            RpcServer rpc,
-            PeerCalls calls,
-            EventHistory.Options options,
-            TaskFailureListener failures) {
-        this.leaseLoop = new ThreadEventLoop("lease", failures);
-        this.watchLoop = new ThreadEventLoop("watch", failures);
-        this.eventLoop = new ThreadEventLoop("events", failures);
-        LeaderLocator leader = LeaderLocator.start(replica, rpc.executor());
-        this.leaderLink = new LeaderLink(leader, rpc::connect);
+    private RegistryServices(Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options options) {
+        Platform platform = rpc.platform();
+        this.leaseLoop = platform.newLoop("lease");
+        this.watchLoop = platform.newLoop("watch");
+        this.eventLoop = platform.newLoop("events");
+        LeaderLocator leader = LeaderLocator.start(replica, platform);
+        this.leaderLink = new LeaderLink(leader, rpc.connector());
         replica.addListener(leaderLink);
-        Freshness freshness = new Freshness(replica, leaderLink, System::nanoTime);
+        Freshness freshness = new Freshness(replica, leaderLink, platform::nanos);
         ServiceMetrics metrics = rpc.metrics().services();
         LeaseReaper reaper = LeaseReaper.start(replica, leaseLoop, metrics::onLeasesExpired);
         KeepAlives keepAlives = KeepAlives.start(replica, reaper, leaseLoop);
@@ -59,7 +55,7 @@ public final class RegistryServices implements AutoCloseable {
                         watches,
                         events,
                         EntryTail.start(replica),
-                        new MemberChanges(replica, System::nanoTime),
+                        new MemberChanges(replica, platform::nanos),
                         new FeatureLevelUpgrade(replica, calls::status),
                         options.reports()),
                 leader,
@@ -69,12 +65,8 @@ public final class RegistryServices implements AutoCloseable {
 
     /** Starts the components. Must be called once for each replica. */
     public static RegistryServices start(
-            Replica replica,
-            RpcServer rpc,
-            PeerCalls calls,
-            EventHistory.Options events,
-            TaskFailureListener failures) {
-        return new RegistryServices(replica, rpc, calls, events, failures);
+            Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options events) {
+        return new RegistryServices(replica, rpc, calls, events);
     }
 
     /** Stops the components. The client port must not accept calls any more. */

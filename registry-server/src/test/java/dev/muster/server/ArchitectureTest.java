@@ -1,19 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.muster.server.replica.Statuses;
 import dev.muster.support.PackageRules;
+import java.util.regex.Pattern;
 
 @AnalyzeClasses(packages = "dev.muster.server", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
+    /** Clocks, timers, threads, random numbers, and a set that is ordered by identity hash codes. */
+    private static final Pattern UNREPEATABLE = Pattern.compile(String.join(
+            "|",
+            "System\\.(nanoTime|currentTimeMillis)\\(",
+            "java\\.time\\.\\w+\\.(now|system\\w*)\\(",
+            "\\.(orTimeout|completeOnTimeout|delayedExecutor|withDeadlineAfter)\\(",
+            "Deadline\\.after\\(long, [\\w.]+\\)",
+            "(Thread|ThreadEventLoop|ThreadPoolExecutor)\\.<init>|\\.Executors\\.",
+            "Random\\w*\\.(<init>|current|getDefault)|\\.randomUUID\\(|Math\\.random\\(",
+            "ConcurrentHashMap\\.newKeySet\\("));
 
     @ArchTest
     static final ArchRule onlyTheReplicaOverRatisSeesRatis = noClasses()
@@ -78,6 +91,28 @@ final class ArchitectureTest {
             .accessField(System.class, "out")
             .orShould()
             .accessField(System.class, "err");
+
+    /**
+     * The simulation runs these classes on one thread in virtual time. The exceptions are the transport, the calls of the HTTP
+     * port, and backups, which block threads of their own.
+     */
+    @ArchTest
+    static final ArchRule timeAndThreadsComeFromThePlatform = noClasses()
+            .that()
+            .haveNameMatching(
+                    "dev\\.muster\\.server\\.(RegistryServices|(rpc|peer|replica|lease|watch|history|membership)\\.).*")
+            .and()
+            .haveNameNotMatching(
+                    ".*\\.(RpcServer|NettyPlatform|CallTracer|LocalCalls|LocalClients|BackupsService|PacedSender)\\b.*")
+            .should()
+            .accessTargetWhere(
+                    describe("it depends on real time, threads or chance", ArchitectureTest::isUnrepeatable));
+
+    private static boolean isUnrepeatable(JavaAccess<?> access) {
+        String target = access.getTarget().getFullName();
+        boolean commonPool = target.matches(".*\\.CompletableFuture\\.\\w+Async\\(.*") && !target.endsWith("Executor)");
+        return commonPool || UNREPEATABLE.matcher(target).find();
+    }
 
     /** The package {@code server} composes a node and is the only one that may use everything. */
     @ArchTest

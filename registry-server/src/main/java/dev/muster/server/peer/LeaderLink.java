@@ -10,14 +10,12 @@ import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.ConfirmRequest;
 import dev.muster.v1.ConfirmResponse;
 import dev.muster.v1.Reason;
-import io.grpc.ManagedChannel;
+import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * The connections of this node to the client port of the leader, for forwarded calls and for read barriers. Connections
@@ -27,19 +25,23 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(3);
 
     private final LeaderLocator leader;
-    private final Function<String, ManagedChannel> connect;
+    private final Connector connector;
     private final Map<String, ChannelPool> pools = new ConcurrentHashMap<>();
 
-    /** {@code connect} creates a channel to host:port. */
-    public LeaderLink(LeaderLocator leader, Function<String, ManagedChannel> connect) {
+    public LeaderLink(LeaderLocator leader, Connector connector) {
         this.leader = leader;
-        this.connect = connect;
+        this.connector = connector;
     }
 
     /** Reserves a channel for one call to the node at host:port. The caller closes the lease when the call has ended. */
     public ChannelPool.Lease take(String address) {
-        return pools.computeIfAbsent(address, to -> new ChannelPool(() -> connect.apply(to)))
+        return pools.computeIfAbsent(address, to -> new ChannelPool(() -> connector.connect(to)))
                 .take();
+    }
+
+    /** Returns the deadline for a call on one of the channels. */
+    public Deadline deadlineAfter(Duration timeout) {
+        return connector.deadlineAfter(timeout);
     }
 
     @Override
@@ -75,7 +77,7 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
         CompletableFuture<Freshness.Point> point = new CompletableFuture<>();
         var unused = point.whenComplete((answer, failure) -> lease.close());
         ClusterGrpc.newStub(lease.channel())
-                .withDeadlineAfter(CONFIRM_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .withDeadline(deadlineAfter(CONFIRM_TIMEOUT))
                 .confirm(ConfirmRequest.getDefaultInstance(), new StreamObserver<>() {
                     @Override
                     public void onNext(ConfirmResponse response) {

@@ -4,12 +4,11 @@ package dev.muster.server.peer;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.task.Platform;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -21,18 +20,18 @@ public final class LeaderLocator implements ReplicaListener {
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Replica replica;
-    private final Executor executor;
+    private final Platform platform;
     private final Map<Long, CompletableFuture<Leadership>> waiting = new ConcurrentHashMap<>();
     private final AtomicLong waits = new AtomicLong();
 
-    private LeaderLocator(Replica replica, Executor executor) {
+    private LeaderLocator(Replica replica, Platform platform) {
         this.replica = replica;
-        this.executor = executor;
+        this.platform = platform;
     }
 
-    /** Starts to follow the replica. Waiting callers continue in the executor. */
-    public static LeaderLocator start(Replica replica, Executor executor) {
-        LeaderLocator locator = new LeaderLocator(replica, executor);
+    /** Starts to follow the replica. Waiting callers continue in the executor of the platform. */
+    public static LeaderLocator start(Replica replica, Platform platform) {
+        LeaderLocator locator = new LeaderLocator(replica, platform);
         replica.addListener(locator);
         return locator;
     }
@@ -67,8 +66,7 @@ public final class LeaderLocator implements ReplicaListener {
         if (isKnown()) {
             known.complete(now());
         }
-        return known.completeOnTimeout(Leadership.unknown(now().term()), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApplyAsync(leadership -> now(), executor);
+        return platform.withTimeout(known, TIMEOUT).handleAsync((leadership, timeout) -> now(), platform.executor());
     }
 
     private boolean isMember() {

@@ -22,10 +22,10 @@ import dev.muster.v1.StatusRequest;
 import dev.muster.v1.StatusResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -33,31 +33,36 @@ import java.util.function.Consumer;
  * Thread-safe; no method blocks.
  */
 public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable {
-    private static final long IDENTIFY_SECONDS = 1;
-    private static final long JOIN_SECONDS = 30;
-    private static final long REPORT_SECONDS = 5;
-    private static final long FETCH_SECONDS = 2;
-    private static final long STATUS_SECONDS = 5;
+    private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
-    private final NodeTls tls;
+    private final Connector connector;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
     /** {@code tls} protects the connections. */
     public PeerCalls(NodeTls tls) {
-        this.tls = tls;
+        this(address -> tls.channelTo(address).build());
+    }
+
+    /** Makes the calls on channels of the connector. */
+    public PeerCalls(Connector connector) {
+        this.connector = connector;
     }
 
     @Override
     public CompletableFuture<IdentifyResponse> identify(String address, IdentifyRequest request) {
         return call(answer -> PeersGrpc.newStub(channel(address))
-                .withDeadlineAfter(IDENTIFY_SECONDS, TimeUnit.SECONDS)
+                .withDeadline(connector.deadlineAfter(IDENTIFY_TIMEOUT))
                 .identify(request, answer));
     }
 
     @Override
     public CompletableFuture<Void> join(String address, JoinRequest request) {
         return PeerCalls.<JoinResponse>call(answer -> PeersGrpc.newStub(channel(address))
-                        .withDeadlineAfter(JOIN_SECONDS, TimeUnit.SECONDS)
+                        .withDeadline(connector.deadlineAfter(JOIN_TIMEOUT))
                         .join(request, answer))
                 .thenApply(joined -> null);
     }
@@ -65,7 +70,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
     /** Asks the leader at host:port to append a report to the event log. */
     public CompletableFuture<Void> report(String address, ReportRequest request) {
         return PeerCalls.<ReportResponse>call(answer -> PeersGrpc.newStub(channel(address))
-                        .withDeadlineAfter(REPORT_SECONDS, TimeUnit.SECONDS)
+                        .withDeadline(connector.deadlineAfter(REPORT_TIMEOUT))
                         .report(request, answer))
                 .thenApply(reported -> null);
     }
@@ -73,27 +78,26 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
     @Override
     public CompletableFuture<FetchEventsResponse> fetchEvents(String address, FetchEventsRequest request) {
         return call(answer -> PeersGrpc.newStub(channel(address))
-                .withDeadlineAfter(FETCH_SECONDS, TimeUnit.SECONDS)
+                .withDeadline(connector.deadlineAfter(FETCH_TIMEOUT))
                 .fetchEvents(request, answer));
     }
 
     /** Requests the status of the node at host:port, which may be this node. */
     public CompletableFuture<StatusResponse> status(String address) {
         return call(answer -> ClusterGrpc.newStub(channel(address))
-                .withDeadlineAfter(STATUS_SECONDS, TimeUnit.SECONDS)
+                .withDeadline(connector.deadlineAfter(STATUS_TIMEOUT))
                 .status(StatusRequest.getDefaultInstance(), answer));
     }
 
     /** Requests the newest state hashes of the node at host:port. */
     public CompletableFuture<FetchDigestsResponse> fetchDigests(String address) {
         return call(answer -> PeersGrpc.newStub(channel(address))
-                .withDeadlineAfter(FETCH_SECONDS, TimeUnit.SECONDS)
+                .withDeadline(connector.deadlineAfter(FETCH_TIMEOUT))
                 .fetchDigests(FetchDigestsRequest.getDefaultInstance(), answer));
     }
 
     private ManagedChannel channel(String address) {
-        ManagedChannel channel =
-                channels.computeIfAbsent(address, to -> tls.channelTo(to).build());
+        ManagedChannel channel = channels.computeIfAbsent(address, connector::connect);
         // The node may be up again: do not wait for the backoff after earlier failures.
         channel.resetConnectBackoff();
         return channel;

@@ -9,7 +9,9 @@ import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.service.OpenCalls;
 import dev.muster.server.rpc.service.Unary;
+import dev.muster.server.task.Platform;
 import dev.muster.v1.Reason;
 import io.grpc.CallOptions;
 import io.grpc.Context;
@@ -21,11 +23,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Forwards calls that only the leader can execute, so that clients can use any node. It forwards unary calls and complete
@@ -42,14 +39,14 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
     private final String self;
     private final LeaderLocator leader;
     private final LeaderLink link;
-    private final Executor executor;
-    private final Set<ForwardedCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
+    private final Platform platform;
+    private final OpenCalls<ForwardedCall<?, ?>> calls = new OpenCalls<>();
 
-    Forwarder(String self, LeaderLocator leader, LeaderLink link, Executor executor) {
+    Forwarder(String self, LeaderLocator leader, LeaderLink link, Platform platform) {
         this.self = self;
         this.leader = leader;
         this.link = link;
-        this.executor = executor;
+        this.platform = platform;
     }
 
     @Override
@@ -64,7 +61,7 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
         }
         DeferredListener<ReqT> deferred = new DeferredListener<>();
         Runnable resume = Context.current().wrap(() -> resume(deferred, call, headers, next));
-        var unused = leader.await().thenRun(() -> executor.execute(resume));
+        var unused = leader.await().thenRun(() -> platform.executor().execute(resume));
         return deferred;
     }
 
@@ -94,9 +91,7 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
      */
     @Override
     public void onLeadership(Leadership leadership) {
-        var unused = CompletableFuture.runAsync(
-                () -> endCalls(leadership),
-                CompletableFuture.delayedExecutor(FORMER_LEADER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, executor));
+        platform.schedule(FORMER_LEADER_TIMEOUT, () -> endCalls(leadership));
     }
 
     private void endCalls(Leadership since) {
@@ -133,7 +128,7 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
         MethodDescriptor<ReqT, RespT> method = call.getMethodDescriptor();
         CallOptions options = CallOptions.DEFAULT;
         if (method.getType().clientSendsOneMessage() && Context.current().getDeadline() == null) {
-            options = options.withDeadlineAfter(Unary.DEFAULT_DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
+            options = options.withDeadline(link.deadlineAfter(Unary.DEFAULT_DEADLINE));
         }
         ForwardedCall<ReqT, RespT> forwarded =
                 new ForwardedCall<>(call, address, link.take(address), options, calls::remove);

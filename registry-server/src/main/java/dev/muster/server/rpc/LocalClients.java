@@ -26,7 +26,7 @@ public final class LocalClients {
      */
     public LocalClients(RpcServer rpc, CatchUp catchUp) {
         this.calls = rpc.localCalls();
-        this.reads = rpc.localReads();
+        this.reads = rpc.services().localReads();
         this.catchUp = catchUp;
     }
 

@@ -4,7 +4,7 @@
  * dev.muster.server.rpc.RpcServer}. Every node accepts every call. Handlers never block, so they run on the threads of the
  * connections.
  *
- * <p>A call passes these steps. {@link dev.muster.server.rpc.RpcServer#serve} defines their order:
+ * <p>A call passes these steps. {@link dev.muster.server.rpc.RpcServices#serve} defines their order:
  *
  * <ol>
  *   <li>{@link dev.muster.server.rpc.access.Caller} identifies the client by its address, token and certificate.

@@ -80,8 +80,7 @@ public final class MusterTestServer implements AutoCloseable {
     }
 
     private static RegistryServices serve(SingleReplica replica, RpcServer rpc, PeerCalls calls) {
-        return RegistryServices.start(
-                replica, rpc, calls, EventHistory.Options.inMemory(), MusterTestServer::onTaskFailure);
+        return RegistryServices.start(replica, rpc.services(), calls, EventHistory.Options.inMemory());
     }
 
     private static void onTaskFailure(String task, Throwable cause) {

@@ -55,7 +55,7 @@ final class PeerMonitorTest {
             new NodeMetrics("1.0-test"),
             (task, cause) -> {});
     private final RegistryServices services =
-            RegistryServices.start(other, clientPort, calls, EventHistory.Options.inMemory(), (task, cause) -> {});
+            RegistryServices.start(other, clientPort.services(), calls, EventHistory.Options.inMemory());
     private PeerServer raftPort = raftPort(0);
     private String raftAddress = "";
 

@@ -29,7 +29,7 @@ final class ApiRoutesTest {
     @Test
     void eachMethodOfTheRegistryHasARoute() {
         try (TestNode node = TestNode.leader()) {
-            Set<String> methods = node.server.services().stream()
+            Set<String> methods = node.server.services().methods().getServices().stream()
                     .flatMap(service -> service.getMethods().stream())
                     .map(method -> method.getMethodDescriptor().getFullMethodName())
                     .filter(name -> name.startsWith("muster.v1."))

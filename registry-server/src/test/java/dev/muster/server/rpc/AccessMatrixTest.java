@@ -95,7 +95,7 @@ final class AccessMatrixTest {
 
     private List<MethodDescriptor<?, ?>> methods() {
         List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
-        node.server.services().stream()
+        node.server.services().methods().getServices().stream()
                 .filter(service -> service.getServiceDescriptor().getName().startsWith("muster."))
                 .forEach(service -> service.getMethods().forEach(method -> methods.add(method.getMethodDescriptor())));
         assertThat(methods).hasSizeGreaterThan(30);

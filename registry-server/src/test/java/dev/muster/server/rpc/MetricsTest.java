@@ -131,7 +131,7 @@ final class MetricsTest {
     void callsOfAllServicesAreCounted() {
         assertThat(CallTracer.SERVICES)
                 .extracting(ServiceDescriptor::getName)
-                .containsExactlyInAnyOrderElementsOf(node.server.services().stream()
+                .containsExactlyInAnyOrderElementsOf(node.server.services().methods().getServices().stream()
                         .map(service -> service.getServiceDescriptor().getName())
                         .filter(name -> name.startsWith("muster.v1."))
                         .toList());

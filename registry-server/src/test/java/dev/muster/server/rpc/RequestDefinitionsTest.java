@@ -18,7 +18,7 @@ final class RequestDefinitionsTest {
     @Test
     void everyMethodOfTheClientPortHasADefinition() {
         try (TestNode node = TestNode.leader()) {
-            List<MethodDescriptor> methods = node.server.services().stream()
+            List<MethodDescriptor> methods = node.server.services().methods().getServices().stream()
                     .map(service -> service.getServiceDescriptor().getSchemaDescriptor())
                     .map(schema -> ((ProtoServiceDescriptorSupplier) schema).getServiceDescriptor())
                     .filter(service -> service.getFullName().startsWith("muster."))

@@ -53,8 +53,7 @@ public final class TestNode implements AutoCloseable {
         this.server = RpcServer.open(
                 config, new LocalNode(info, health, new Peers(name)), metrics, (task, cause) -> failures.add(cause));
         this.replica = replica.apply(server);
-        this.services = RegistryServices.start(
-                this.replica, server, calls, EventHistory.Options.inMemory(), (task, cause) -> failures.add(cause));
+        this.services = RegistryServices.start(this.replica, server.services(), calls, EventHistory.Options.inMemory());
         this.channel = connect();
     }
 

@@ -66,8 +66,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
         PacedSender<SaveBackupResponse> sender = new PacedSender<>(client);
         try {
             Validation.read(request.getRead());
-            CompletableFuture<Void> admitted =
-                    reads.admit(request.getRead()).orTimeout(Unary.nanosLeft(), TimeUnit.NANOSECONDS);
+            CompletableFuture<Void> admitted = reads.admitWithin(request.getRead(), Unary.timeLeft());
             var unused = admitted.whenComplete((nothing, failure) -> {
                 if (failure == null) {
                     begin(sender, () -> save(sender));

@@ -24,8 +24,8 @@ import dev.muster.v1.LookupRequest;
 import dev.muster.v1.LookupResponse;
 import dev.muster.v1.Moment;
 import dev.muster.v1.ReadOptions;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Executes reads on the state of this node, as soon as the state is as fresh as the request demands. The caller limits the
@@ -35,12 +35,14 @@ public final class Reads {
     private final Replica replica;
     private final Freshness freshness;
     private final EventHistory history;
+    private final Timeouts timeouts;
     private final Lookups lookups = new Lookups();
 
-    public Reads(Replica replica, Freshness freshness, EventHistory history) {
+    public Reads(Replica replica, Freshness freshness, EventHistory history, Timeouts timeouts) {
         this.replica = replica;
         this.freshness = freshness;
         this.history = history;
+        this.timeouts = timeouts;
     }
 
     /** The rules of the active feature level. */
@@ -129,12 +131,17 @@ public final class Reads {
             case UNRECOGNIZED ->
                 throw Rejection.invalid("read.consistency", read.getConsistencyValue(), "a known consistency");
         };
-        long timeout = Unary.nanosLeft();
+        Duration timeout = Unary.timeLeft();
         long revision = read.getMinRevision();
         return revision == 0 || replica.state().revision() >= revision
                 ? fresh
-                : fresh.thenCompose(
-                        nothing -> replica.awaitRevision(revision).orTimeout(timeout, TimeUnit.NANOSECONDS));
+                : fresh.thenCompose(nothing -> timeouts.limit(replica.awaitRevision(revision), timeout));
+    }
+
+    /** Like {@link #admit}, but fails with a TimeoutException after the timeout. */
+    public CompletableFuture<Void> admitWithin(ReadOptions read, Duration timeout) {
+        CompletableFuture<Void> admitted = admit(read);
+        return admitted.isDone() ? admitted : timeouts.limit(admitted.copy(), timeout);
     }
 
     /** Answers from the current state. Checks the permission in the same state, so that a revocation takes effect. */

@@ -30,9 +30,11 @@ public final class Unary {
     public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(10);
 
     private final Executor executor;
+    private final Timeouts timeouts;
 
-    public Unary(Executor executor) {
+    public Unary(Executor executor, Timeouts timeouts) {
         this.executor = executor;
+        this.timeouts = timeouts;
     }
 
     /** Completes a call that changes nothing. */
@@ -79,19 +81,19 @@ public final class Unary {
         }
     }
 
-    private static <T> CompletableFuture<T> within(CompletableFuture<T> answer) {
+    private <T> CompletableFuture<T> within(CompletableFuture<T> answer) {
         if (answer.isDone()) {
             return answer;
         }
-        return answer.copy().orTimeout(nanosLeft(), TimeUnit.NANOSECONDS);
+        return timeouts.limit(answer.copy(), timeLeft());
     }
 
     /** The time until the deadline of the current call. */
-    static long nanosLeft() {
+    static Duration timeLeft() {
         Deadline deadline = Context.current().getDeadline();
         return deadline == null
-                ? DEFAULT_DEADLINE.toNanos()
-                : Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS));
+                ? DEFAULT_DEADLINE
+                : Duration.ofNanos(Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
     }
 
     private static <T> void answer(StreamObserver<T> observer, @Nullable T value, @Nullable Throwable failure) {

@@ -20,9 +20,9 @@ import dev.muster.v1.WatchRequest;
 import dev.muster.v1.WatchResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -33,10 +33,11 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
     /** The first lists of a stream should be based on a state that is at most this old. */
     private static final long RECENT_MILLIS = 2_000;
     /** After this time the client receives its lists regardless of their age. */
-    private static final long FRESHNESS_TIMEOUT_MILLIS = 200;
+    private static final Duration FRESHNESS_TIMEOUT = Duration.ofMillis(200);
 
     private final NodeInfo node;
     private final Backend backend;
+    private final Timeouts timeouts;
     private final Caller caller;
     private final ServerCallStreamObserver<ByteString> client;
     private final Consumer<WatchCall> onEnd;
@@ -47,11 +48,13 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
     WatchCall(
             NodeInfo node,
             Backend backend,
+            Timeouts timeouts,
             Caller caller,
             ServerCallStreamObserver<ByteString> client,
             Consumer<WatchCall> onEnd) {
         this.node = node;
         this.backend = backend;
+        this.timeouts = timeouts;
         this.caller = caller;
         this.client = client;
         this.onEnd = onEnd;
@@ -155,9 +158,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
         greeted = true;
         // The lists contain their age. On a node without other watches it is unknown until a read barrier has
         // succeeded.
-        var unused = backend.freshness()
-                .within(RECENT_MILLIS)
-                .orTimeout(FRESHNESS_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        var unused = timeouts.limit(backend.freshness().within(RECENT_MILLIS), FRESHNESS_TIMEOUT)
                 .whenComplete((fresh, unknownAge) -> stream.greet(hello()));
     }
 

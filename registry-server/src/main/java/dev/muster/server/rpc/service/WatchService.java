@@ -12,18 +12,18 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Serves watch streams on any node. Thread-safe. */
 public final class WatchService implements BindableService {
     private final NodeInfo node;
     private final Backend backend;
-    private final Set<WatchCall> calls = ConcurrentHashMap.newKeySet();
+    private final Timeouts timeouts;
+    private final OpenCalls<WatchCall> calls = new OpenCalls<>();
 
-    public WatchService(NodeInfo node, Backend backend) {
+    public WatchService(NodeInfo node, Backend backend, Timeouts timeouts) {
         this.node = node;
         this.backend = backend;
+        this.timeouts = timeouts;
     }
 
     /** Returns the service of the schema, but with encoded responses. */
@@ -48,7 +48,12 @@ public final class WatchService implements BindableService {
 
     private StreamObserver<WatchRequest> open(StreamObserver<ByteString> observer) {
         WatchCall call = new WatchCall(
-                node, backend, Caller.current(), (ServerCallStreamObserver<ByteString>) observer, calls::remove);
+                node,
+                backend,
+                timeouts,
+                Caller.current(),
+                (ServerCallStreamObserver<ByteString>) observer,
+                calls::remove);
         calls.add(call);
         call.start();
         return call;

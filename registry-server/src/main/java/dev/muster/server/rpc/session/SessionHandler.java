@@ -38,7 +38,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +94,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         this.owner = owner;
         this.replies = new ReplyStream(
                 client,
-                needs.connectionThread().get(),
+                needs.platform().connectionThread(),
                 this::onSent,
                 error -> needs.denials().add(source(), error));
     }
@@ -194,10 +193,11 @@ public final class SessionHandler implements StreamObserver<ByteString> {
             leadershipLost();
             return;
         }
-        var unused = new SessionOpening(needs, caller)
-                .open(first.getHello())
-                .orTimeout(Unary.DEFAULT_DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
-                .whenCompleteAsync((opened, failure) -> onOpened(first, opened, failure), needs.executor());
+        var unused = needs.platform()
+                .withTimeout(new SessionOpening(needs, caller).open(first.getHello()), Unary.DEFAULT_DEADLINE)
+                .whenCompleteAsync(
+                        (opened, failure) -> onOpened(first, opened, failure),
+                        needs.platform().executor());
     }
 
     /** Executes the requests of the first frame. The next frame has not been requested yet, so it cannot overtake them. */
@@ -270,9 +270,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
             acceptNextFrame();
         } else {
             long longest = opened().hello().getTtlMillis() / LEASE_SHARE;
-            CompletableFuture.delayedExecutor(
-                            Math.min(wait.toMillis() + 1, longest), TimeUnit.MILLISECONDS, needs.executor())
-                    .execute(this::acceptNextFrame);
+            needs.platform().schedule(Duration.ofMillis(Math.min(wait.toMillis() + 1, longest)), this::acceptNextFrame);
         }
     }
 

@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -79,11 +78,7 @@ final class SessionReadBatch {
     }
 
     private void answer(ReadOptions options, List<Read> sameOptions) {
-        CompletableFuture<Void> admitted = admit(options);
-        CompletableFuture<Void> bounded = admitted.isDone()
-                ? admitted
-                : admitted.copy().orTimeout(Unary.DEFAULT_DEADLINE.toMillis(), TimeUnit.MILLISECONDS);
-        var unused = bounded.whenComplete((nothing, failure) -> {
+        var unused = admit(options).whenComplete((nothing, failure) -> {
             for (Read read : sameOptions) {
                 if (failure == null) {
                     replies.add(frame -> reply(read, frame));
@@ -96,7 +91,7 @@ final class SessionReadBatch {
 
     private CompletableFuture<Void> admit(ReadOptions options) {
         try {
-            return reads.admit(options);
+            return reads.admitWithin(options, Unary.DEFAULT_DEADLINE);
         } catch (RuntimeException refusal) {
             return CompletableFuture.failedFuture(refusal);
         }

@@ -15,7 +15,9 @@ import dev.muster.server.rpc.access.DenialLog;
 import dev.muster.server.rpc.access.RequestRates;
 import dev.muster.server.rpc.service.EncodedMarshaller;
 import dev.muster.server.rpc.service.NodeInfo;
+import dev.muster.server.rpc.service.OpenCalls;
 import dev.muster.server.rpc.service.Reads;
+import dev.muster.server.task.Platform;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.ReplacedInstance;
@@ -30,35 +32,26 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
 /**
  * Serves session streams. Each carries the pipelined requests of one client process. When this node loses leadership, every
  * stream ends with the address of the new leader. Thread-safe.
  */
 public final class SessionService implements BindableService, ReplicaListener, AutoCloseable {
-    /**
-     * The components that a stream uses.
-     *
-     * @param executor runs tasks that wait for a result
-     * @param connectionThread returns an executor for the thread of the current connection
-     */
+    /** The components that a stream uses. */
     public record Dependencies(
             NodeInfo node,
             Replica replica,
             Reads reads,
             KeepAlives keepAlives,
-            Executor executor,
-            Supplier<Executor> connectionThread,
+            Platform platform,
             DenialLog denials,
             AccessDryRun dryRun,
             RequestRates rates) {}
 
     private final Dependencies needs;
-    private final Set<SessionHandler> streams = ConcurrentHashMap.newKeySet();
+    private final OpenCalls<SessionHandler> streams = new OpenCalls<>();
     private final Map<Long, SessionHandler> bySession = new ConcurrentHashMap<>();
     private final SessionHandler.Owner owner = new SessionHandler.Owner() {
         @Override
@@ -103,7 +96,7 @@ public final class SessionService implements BindableService, ReplicaListener, A
     @Override
     public void onLeadership(Leadership leadership) {
         if (!leadership.leads()) {
-            needs.executor().execute(() -> streams.forEach(SessionHandler::leadershipLost));
+            needs.platform().executor().execute(() -> streams.forEach(SessionHandler::leadershipLost));
         }
     }
 

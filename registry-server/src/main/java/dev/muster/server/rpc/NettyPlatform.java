@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc;
+
+import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.GuardedTask;
+import dev.muster.server.task.Platform;
+import dev.muster.server.task.TaskFailureListener;
+import dev.muster.server.task.ThreadEventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** The {@link Platform} for production: the system clocks, the threads of the connections and threads for replies. Thread-safe. */
+final class NettyPlatform implements Platform, AutoCloseable {
+    private static final int REPLY_THREADS = 2;
+
+    private final EventLoopGroup connections;
+    private final TaskFailureListener failures;
+    private final ExecutorService replyThreads = new ThreadPoolExecutor(
+            REPLY_THREADS,
+            REPLY_THREADS,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory("muster-replies", true),
+            // The replica stops after the client port, and its listeners must not throw.
+            new ThreadPoolExecutor.DiscardPolicy());
+    private final Executor executor;
+
+    NettyPlatform(EventLoopGroup connections, TaskFailureListener failures) {
+        this.connections = connections;
+        this.failures = failures;
+        this.executor = task -> replyThreads.execute(new GuardedTask("replies", failures, task));
+    }
+
+    @Override
+    public long nanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long epochMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public Executor executor() {
+        return executor;
+    }
+
+    @Override
+    public Executor connectionThread() {
+        for (EventExecutor thread : connections) {
+            if (thread.inEventLoop()) {
+                return task -> thread.execute(new GuardedTask("replies", failures, task));
+            }
+        }
+        return executor;
+    }
+
+    @Override
+    public EventLoop newLoop(String name) {
+        return new ThreadEventLoop(name, failures);
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, executor)
+                .execute(task);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> withTimeout(CompletableFuture<T> future, Duration timeout) {
+        return future.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public TaskFailureListener failures() {
+        return failures;
+    }
+
+    /** Ends the threads for replies when they have run the tasks that wait. */
+    @Override
+    public void close() {
+        replyThreads.shutdown();
+    }
+}

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc;
+
+import dev.muster.bridge.xds.DiscoveryService;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.server.metrics.NodeMetrics;
+import dev.muster.server.peer.Connector;
+import dev.muster.server.peer.LeaderLink;
+import dev.muster.server.peer.LeaderLocator;
+import dev.muster.server.rpc.access.AccessDryRun;
+import dev.muster.server.rpc.access.AccessInterceptor;
+import dev.muster.server.rpc.access.AccessMonitor;
+import dev.muster.server.rpc.access.Authenticator;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.access.CertificateRule;
+import dev.muster.server.rpc.access.DenialLog;
+import dev.muster.server.rpc.access.LocalReads;
+import dev.muster.server.rpc.access.RateInterceptor;
+import dev.muster.server.rpc.access.RequestRates;
+import dev.muster.server.rpc.service.AccessService;
+import dev.muster.server.rpc.service.Backend;
+import dev.muster.server.rpc.service.BackupsService;
+import dev.muster.server.rpc.service.ClusterService;
+import dev.muster.server.rpc.service.EventsService;
+import dev.muster.server.rpc.service.HealthReporter;
+import dev.muster.server.rpc.service.KeyspaceService;
+import dev.muster.server.rpc.service.LeaseService;
+import dev.muster.server.rpc.service.LocalNode;
+import dev.muster.server.rpc.service.NodeInfo;
+import dev.muster.server.rpc.service.PeerService;
+import dev.muster.server.rpc.service.Reads;
+import dev.muster.server.rpc.service.RegistryService;
+import dev.muster.server.rpc.service.Unary;
+import dev.muster.server.rpc.service.WatchService;
+import dev.muster.server.rpc.service.Writes;
+import dev.muster.server.rpc.session.SessionService;
+import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.Platform;
+import dev.muster.server.tls.NodeTls;
+import io.grpc.BindableService;
+import io.grpc.HandlerRegistry;
+import io.grpc.ServerInterceptor;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The gRPC services of a node, without a transport: {@link RpcServer} passes the calls of the client port to {@link #methods}.
+ * At first there are only the services for peers and health. {@link #serve} adds those of the registry. Thread-safe.
+ */
+public final class RpcServices {
+    private static final Duration READINESS_INTERVAL = Duration.ofMillis(250);
+
+    private final NodeTls tls;
+    private final LocalNode node;
+    private final NodeMetrics metrics;
+    private final Platform platform;
+    private final Connector connector;
+    private final Unary unary;
+    private final HealthReporter healthReporter;
+    private final Authenticator authenticator;
+    private final CertificateRule certificates;
+    private final ServerInterceptor callers;
+    private final RequestRates rates;
+    private final AccessDryRun dryRun;
+    private final LocalReads localReads;
+    private final MethodRegistry methods = new MethodRegistry();
+
+    /** The services that have to end their calls when the node stops. */
+    private final List<AutoCloseable> services = new ArrayList<>();
+    /** Check whether the clients of open streams still have their permissions. */
+    private final List<Runnable> accessChecks = new ArrayList<>();
+
+    /** {@code connector} creates the channels for calls that are forwarded to the leader. */
+    public RpcServices(RpcConfig config, LocalNode node, NodeMetrics metrics, Platform platform, Connector connector) {
+        this.tls = config.tls();
+        this.node = node;
+        this.metrics = metrics;
+        this.platform = platform;
+        this.connector = connector;
+        this.unary = new Unary(platform.executor(), platform::withTimeout);
+        this.healthReporter = new HealthReporter(node.health(), platform.executor());
+        this.authenticator = new Authenticator(platform::epochMillis);
+        this.certificates = new CertificateRule(tls, authenticator);
+        this.callers = Caller.interceptor(node.info().node(), authenticator, tls);
+        this.rates = new RequestRates(config.requestsPerSecond(), platform::nanos, metrics.calls()::onLimited);
+        this.dryRun = new AccessDryRun(platform::epochMillis);
+        this.localReads = new LocalReads(node.info().node(), authenticator, certificates, rates, dryRun);
+        methods.add(healthReporter.service());
+        methods.add(new PeerService(node.peers(), null, unary), tls.nodesOnly(), callers);
+    }
+
+    /** Adds a service that anyone may call. */
+    void addUnprotected(BindableService service) {
+        methods.add(service);
+    }
+
+    /** Adds the service for clients of xDS, which checks permissions itself. Must be called before {@link #serve}. */
+    public synchronized void add(DiscoveryService discovery) {
+        services.add(discovery);
+        accessChecks.add(discovery::checkAccess);
+        methods.add(discovery, callers, new RateInterceptor(rates));
+    }
+
+    /**
+     * Adds the services of the registry. Must be called once.
+     *
+     * @param leader knows the leader, to which {@code link} forwards calls
+     * @param loop runs periodic checks of readiness and access
+     */
+    public synchronized void serve(Backend backend, LeaderLocator leader, LeaderLink link, EventLoop loop) {
+        NodeInfo info = node.info();
+        Reads reads = new Reads(backend.replica(), backend.freshness(), backend.events(), platform::withTimeout);
+        Writes writes = new Writes(backend.replica(), unary);
+        Forwarder forwarder = new Forwarder(info.node(), leader, link, platform);
+        DenialLog denials = DenialLog.start(loop, backend.reports(), metrics.calls());
+        SessionService sessions = new SessionService(new SessionService.Dependencies(
+                info, backend.replica(), reads, backend.keepAlives(), platform, denials, dryRun, rates));
+        BackupsService backups =
+                new BackupsService(info, backend.replica(), reads, backend.entries(), metrics::onBackup);
+        services.addAll(List.of(backups, sessions));
+        WatchService watches = new WatchService(info, backend, platform::withTimeout);
+        ClusterService cluster = new ClusterService(
+                node,
+                backend,
+                () -> tls.certificateExpiry().getOrDefault(NodeTls.NODE, Instant.EPOCH),
+                unary,
+                platform::nanos);
+        accessChecks.addAll(List.of(sessions::checkAccess, watches::checkAccess));
+        RateInterceptor limiter = new RateInterceptor(rates);
+        AccessInterceptor access = new AccessInterceptor(backend.replica(), denials, dryRun);
+
+        authenticator.follow(backend.replica());
+
+        backend.replica().addListener(forwarder);
+        backend.replica().addListener(sessions);
+        backend.replica().addListener(AccessMonitor.start(loop, platform.executor(), accessChecks));
+        for (BindableService service : List.of(
+                new RegistryService(reads, writes, unary),
+                new LeaseService(backend.replica(), backend.keepAlives(), writes, unary),
+                new KeyspaceService(reads, writes, unary),
+                sessions,
+                cluster,
+                watches,
+                new AccessService(backend.replica(), backend.freshness(), writes, dryRun, unary),
+                new EventsService(backend.events(), reads, unary),
+                backups)) {
+            methods.add(service, callers, forwarder, limiter, access);
+        }
+        methods.add(new PeerService(node.peers(), backend, unary), tls.nodesOnly(), callers, forwarder, access);
+        methods.complete();
+        healthReporter.follow(backend.replica());
+        loop.every(READINESS_INTERVAL, healthReporter::reportSoon);
+        metrics.followStatus(cluster::status);
+        metrics.followKeepers(() -> {
+            ServiceEntry keepers = backend.replica().state().catalog().service("muster", "keeper");
+            return keepers == null ? 0 : keepers.size();
+        });
+        metrics.followBackups(
+                () -> RegularBackups.count(backend.replica().state().catalog()));
+    }
+
+    /** The identity of this node. */
+    public NodeInfo node() {
+        return node.info();
+    }
+
+    /** The metrics of this node. */
+    public NodeMetrics metrics() {
+        return metrics;
+    }
+
+    /** Allows callers with this token to do everything, if this node is the leader. */
+    public void acceptLocalOperator(String token) {
+        authenticator.acceptLocalOperator(token);
+    }
+
+    /** Admits clients of the process that read the state of this node themselves. */
+    public LocalReads localReads() {
+        return localReads;
+    }
+
+    /** The methods of all services. */
+    public HandlerRegistry methods() {
+        return methods;
+    }
+
+    /** The clocks and threads of the services. */
+    public Platform platform() {
+        return platform;
+    }
+
+    /** Creates the channels for calls that are forwarded to the leader. */
+    public Connector connector() {
+        return connector;
+    }
+
+    /** Starts a server for calls from within the process. */
+    LocalCalls startLocalCalls(CallTracer tracer) {
+        return LocalCalls.start(methods, certificates, tracer);
+    }
+
+    /** Tells load balancers that this node does not serve any more. */
+    public void stopServing() {
+        healthReporter.stop();
+    }
+
+    /** Tells clients with open sessions and backups to use another node. The transport must not accept calls any more. */
+    public synchronized void endStreams() {
+        for (AutoCloseable service : services) {
+            try {
+                service.close();
+            } catch (Exception failure) {
+                platform.failures().onTaskFailure("stop", failure);
+            }
+        }
+    }
+}
