@@ -51,7 +51,7 @@ final class Bridges implements AutoCloseable {
         this.xds = config.bridges().xds()
                 ? Optional.of(new DiscoveryService(clients::currentCaller, Statuses::of))
                 : Optional.empty();
-        xds.ifPresent(rpc.services()::add);
+        xds.ifPresent(rpc::add);
         this.dns = config.bridges().dns() ? open(config.listenDns(), clients) : Optional.empty();
     }
 

@@ -40,6 +40,9 @@ public interface BridgeCaller {
      */
     RegistryState state();
 
+    /** Returns the contact of this node with the majority. Needs no credentials, and never fails. */
+    Contact contact();
+
     /** Completes with a state of this node that contains the revision. Fails if that takes too long. */
     CompletableFuture<RegistryState> stateAt(long revision);
 

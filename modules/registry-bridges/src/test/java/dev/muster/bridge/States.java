@@ -65,6 +65,11 @@ public final class States {
 
     /** Returns the same client. {@code onRequest} runs for everything that counts as one of its requests. */
     public static BridgeCaller reader(Supplier<RegistryState> state, Runnable onRequest) {
+        return reader(state, onRequest, () -> Contact.CURRENT);
+    }
+
+    /** Returns the same client, of a node with this contact. */
+    public static BridgeCaller reader(Supplier<RegistryState> state, Runnable onRequest, Supplier<Contact> contact) {
         return new BridgeCaller() {
             @Override
             public View view() {
@@ -85,6 +90,11 @@ public final class States {
             @Override
             public RegistryState state() {
                 return state.get();
+            }
+
+            @Override
+            public Contact contact() {
+                return contact.get();
             }
 
             @Override

@@ -7,12 +7,14 @@ import dev.muster.server.replica.AppliedEntry;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.v1.Error;
 import dev.muster.v1.FollowBackupResponse;
 import dev.muster.v1.FollowedEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A continuous backup for one client: a snapshot of the state, followed by each log entry that is applied to it. The client
@@ -32,6 +34,7 @@ public final class FollowStream {
     private long index;
     private long chain;
     private long sentNanos;
+    private volatile @Nullable Error end;
 
     public FollowStream(
             String groupId,
@@ -60,13 +63,21 @@ public final class FollowStream {
         }
     }
 
+    /** Makes {@link #run} fail with this error as soon as the client has all that this node has. Any thread may call this. */
+    public void endWhenIdle(Error error) {
+        end = error;
+    }
+
     private void step() throws IOException {
+        Error dismissal = end;
         LocatedState now = replica.located();
         List<AppliedEntry> next = tail.entriesAbove(index, FRAME_BYTES);
         if (next == null || !isContinuous(now, next)) {
             sendSnapshot();
         } else if (!next.isEmpty()) {
             sendEntries(now, next);
+        } else if (dismissal != null) {
+            throw new ReplicaException(dismissal);
         } else if (System.nanoTime() - sentNanos >= IDLE_FRAME_NANOS) {
             send(frame(now));
         } else {

@@ -62,6 +62,11 @@ public final class EventTail {
         });
     }
 
+    /** Ends the stream of the client with this error, after the frame that is being sent. */
+    public void endSoon(Error error) {
+        loop.execute(() -> end(error));
+    }
+
     /** Returns whether the tail has started. If not, the sink got the error. */
     boolean start(TailEventsRequest request) {
         if (ended) {

@@ -30,6 +30,10 @@ final class BridgedExchange implements BridgeRequest {
     }
 
     static void answer(HttpBridge bridge, Exchange exchange, LocalClients clients) {
+        if (clients.isCutOff()) {
+            // A load balancer selects another node only for a new connection.
+            exchange.closeConnection();
+        }
         BridgeRequest request = new BridgedExchange(exchange, clients);
         CompletableFuture<BridgeResponse> answer = start(bridge, request);
         exchange.whenCancelled(() -> answer.cancel(false));

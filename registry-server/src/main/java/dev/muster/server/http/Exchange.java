@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import dev.muster.core.Rejection;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.LocalCaller;
+import dev.muster.v1.Reason;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -119,6 +120,13 @@ public final class Exchange {
     /** Closes the connection after the response. */
     void closeConnection() {
         keepAlive = false;
+    }
+
+    /** Closes the connection after the response if the client should use another node. A load balancer selects one for a new connection. */
+    void closeConnectionIfUnavailable(Throwable failure) {
+        if (Statuses.error(failure).getReason() == Reason.REASON_UNAVAILABLE) {
+            run(this::closeConnection);
+        }
     }
 
     /** Ends the exchange with an error. */

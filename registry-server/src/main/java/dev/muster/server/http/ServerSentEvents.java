@@ -118,6 +118,7 @@ final class ServerSentEvents<Q> extends ClientCall.Listener<ByteString> {
 
     /** Ends the response. Before the first event, an error has its HTTP status. */
     private void end(Throwable failure) {
+        exchange.closeConnectionIfUnavailable(failure);
         if (started) {
             String data = ErrorBody.json(Statuses.error(failure));
             exchange.send(ByteString.copyFromUtf8("event: failure\ndata: " + data + "\n\n"), exchange::end);

@@ -56,6 +56,7 @@ final class ServiceRoute implements Router.Handler {
                         if (failure == null) {
                             lookup(exchange, request, revision);
                         } else {
+                            exchange.closeConnectionIfUnavailable(failure);
                             exchange.fail(failure);
                         }
                     });

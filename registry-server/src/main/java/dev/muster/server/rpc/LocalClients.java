@@ -3,14 +3,17 @@ package dev.muster.server.rpc;
 
 import com.google.protobuf.Message;
 import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.Contact;
 import dev.muster.bridge.View;
 import dev.muster.core.RegistryState;
 import dev.muster.server.replica.CatchUp;
+import dev.muster.server.replica.MajorityContact;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.server.rpc.access.LocalReads;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -19,6 +22,7 @@ public final class LocalClients {
     private final LocalCalls calls;
     private final LocalReads reads;
     private final CatchUp catchUp;
+    private final MajorityContact contact;
 
     /**
      * Clients are refused until the node has caught up. From then on they receive its state however old it is: without an
@@ -28,6 +32,7 @@ public final class LocalClients {
         this.calls = rpc.localCalls();
         this.reads = rpc.services().localReads();
         this.catchUp = catchUp;
+        this.contact = rpc.services().contact();
     }
 
     /** Returns the access of a client. */
@@ -38,6 +43,11 @@ public final class LocalClients {
     /** Returns the access of the client that has sent the current call. May be used only on the thread of a handler. */
     public BridgeCaller currentCaller() {
         return client(Caller.current().toLocal());
+    }
+
+    /** Whether clients should try other nodes. */
+    public boolean isCutOff() {
+        return contact.isCutOff();
     }
 
     /** Knows whether the node has a state that clients may read. */
@@ -72,6 +82,12 @@ public final class LocalClients {
         @Override
         public RegistryState state() {
             return catchUp.replica().state();
+        }
+
+        @Override
+        public Contact contact() {
+            Duration silence = contact.silence();
+            return new Contact(silence, MajorityContact.isCutOffAfter(silence));
         }
 
         @Override

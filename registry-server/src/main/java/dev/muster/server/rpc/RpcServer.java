@@ -2,6 +2,7 @@
 package dev.muster.server.rpc;
 
 import dev.muster.bridge.IoThreads;
+import dev.muster.bridge.xds.DiscoveryService;
 import dev.muster.core.Limits;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.ChannelPool;
@@ -61,6 +62,7 @@ public final class RpcServer implements AutoCloseable {
     private final NettyPlatform platform;
     private final RpcServices services;
     private final LocalCalls localCalls;
+    private final XdsConnections xds;
     private final BoundedServerChannel listening;
     private final Server server;
 
@@ -75,8 +77,12 @@ public final class RpcServer implements AutoCloseable {
         this.platform = new NettyPlatform(connections, failures);
         this.services = new RpcServices(config, node, metrics, platform, this::connect);
         this.localCalls = services.startLocalCalls(tracer);
+        this.xds = new XdsConnections(
+                services.contact(),
+                services.dismissals(),
+                new ConnectionRefusals(services::clusterSize, platform::nanos));
         this.listening = new BoundedServerChannel(
-                () -> Math.min(config.maxConnections(), FileDescriptors.CLIENT_PORT.maxConnections()));
+                () -> Math.min(config.maxConnections(), FileDescriptors.CLIENT_PORT.maxConnections()), xds::admit);
         this.server = build(config.address());
     }
 
@@ -101,6 +107,11 @@ public final class RpcServer implements AutoCloseable {
     /** The release of this node. */
     public String version() {
         return services.node().version();
+    }
+
+    /** Adds the service for clients of xDS. Must be called before {@link RpcServices#serve}. */
+    public void add(DiscoveryService discovery) {
+        services.add(discovery, xds);
     }
 
     /** The services behind the port. */

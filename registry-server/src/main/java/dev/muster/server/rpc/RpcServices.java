@@ -7,6 +7,8 @@ import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.Connector;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
+import dev.muster.server.replica.Dismissals;
+import dev.muster.server.replica.MajorityContact;
 import dev.muster.server.rpc.access.AccessDryRun;
 import dev.muster.server.rpc.access.AccessInterceptor;
 import dev.muster.server.rpc.access.AccessMonitor;
@@ -44,6 +46,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /**
  * The gRPC services of a node, without a transport: {@link RpcServer} passes the calls of the client port to {@link #methods}.
@@ -65,12 +68,16 @@ public final class RpcServices {
     private final RequestRates rates;
     private final AccessDryRun dryRun;
     private final LocalReads localReads;
+    private final MajorityContact contact;
+    private final Dismissals dismissals;
     private final MethodRegistry methods = new MethodRegistry();
 
     /** The services that have to end their calls when the node stops. */
     private final List<AutoCloseable> services = new ArrayList<>();
     /** Check whether the clients of open streams still have their permissions. */
     private final List<Runnable> accessChecks = new ArrayList<>();
+
+    private volatile IntSupplier clusterSize = () -> 0;
 
     /** {@code connector} creates the channels for calls that are forwarded to the leader. */
     public RpcServices(RpcConfig config, LocalNode node, NodeMetrics metrics, Platform platform, Connector connector) {
@@ -87,6 +94,8 @@ public final class RpcServices {
         this.rates = new RequestRates(config.requestsPerSecond(), platform::nanos, metrics.calls()::onLimited);
         this.dryRun = new AccessDryRun(platform::epochMillis);
         this.localReads = new LocalReads(node.info().node(), authenticator, certificates, rates, dryRun);
+        this.contact = new MajorityContact(platform::nanos);
+        this.dismissals = new Dismissals(contact, platform::nanos);
         methods.add(healthReporter.service());
         methods.add(new PeerService(node.peers(), null, unary), tls.nodesOnly(), callers);
     }
@@ -97,10 +106,10 @@ public final class RpcServices {
     }
 
     /** Adds the service for clients of xDS, which checks permissions itself. Must be called before {@link #serve}. */
-    public synchronized void add(DiscoveryService discovery) {
+    synchronized void add(DiscoveryService discovery, XdsConnections connections) {
         services.add(discovery);
         accessChecks.add(discovery::checkAccess);
-        methods.add(discovery, callers, new RateInterceptor(rates));
+        methods.add(discovery, connections, callers, new RateInterceptor(rates));
     }
 
     /**
@@ -118,9 +127,9 @@ public final class RpcServices {
         SessionService sessions = new SessionService(new SessionService.Dependencies(
                 info, backend.replica(), reads, backend.keepAlives(), platform, denials, dryRun, rates));
         BackupsService backups =
-                new BackupsService(info, backend.replica(), reads, backend.entries(), metrics::onBackup);
+                new BackupsService(info, backend.replica(), reads, backend.entries(), dismissals, metrics::onBackup);
         services.addAll(List.of(backups, sessions));
-        WatchService watches = new WatchService(info, backend, platform::withTimeout);
+        WatchService watches = new WatchService(info, backend, dismissals, platform::withTimeout);
         ClusterService cluster = new ClusterService(
                 node,
                 backend,
@@ -132,6 +141,7 @@ public final class RpcServices {
         AccessInterceptor access = new AccessInterceptor(backend.replica(), denials, dryRun);
 
         authenticator.follow(backend.replica());
+        clusterSize = () -> backend.replica().members().size();
 
         backend.replica().addListener(forwarder);
         backend.replica().addListener(sessions);
@@ -144,14 +154,16 @@ public final class RpcServices {
                 cluster,
                 watches,
                 new AccessService(backend.replica(), backend.freshness(), writes, dryRun, unary),
-                new EventsService(backend.events(), reads, unary),
+                new EventsService(backend.events(), reads, dismissals, unary),
                 backups)) {
             methods.add(service, callers, forwarder, limiter, access);
         }
         methods.add(new PeerService(node.peers(), backend, unary), tls.nodesOnly(), callers, forwarder, access);
         methods.complete();
         healthReporter.follow(backend.replica());
+        contact.follow(healthReporter::isReady);
         loop.every(READINESS_INTERVAL, healthReporter::reportSoon);
+        loop.every(READINESS_INTERVAL, dismissals::check);
         metrics.followStatus(cluster::status);
         metrics.followKeepers(() -> {
             ServiceEntry keepers = backend.replica().state().catalog().service("muster", "keeper");
@@ -179,6 +191,21 @@ public final class RpcServices {
     /** Admits clients of the process that read the state of this node themselves. */
     public LocalReads localReads() {
         return localReads;
+    }
+
+    /** Knows whether this node is cut off from the majority. */
+    MajorityContact contact() {
+        return contact;
+    }
+
+    /** Ends streams while this node is cut off. */
+    Dismissals dismissals() {
+        return dismissals;
+    }
+
+    /** The number of members; 0 before {@link #serve}. */
+    int clusterSize() {
+        return clusterSize.getAsInt();
     }
 
     /** The methods of all services. */

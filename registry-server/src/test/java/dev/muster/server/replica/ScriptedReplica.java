@@ -55,6 +55,11 @@ public final class ScriptedReplica implements Replica {
         notReady = Optional.of(reason);
     }
 
+    /** Ends the effect of {@link #losesReadiness}. */
+    public void regainsReadiness() {
+        notReady = Optional.empty();
+    }
+
     /** Replaces the log indexes of the real replica by these. */
     public void progress(Progress scripted) {
         progress = Optional.of(scripted);

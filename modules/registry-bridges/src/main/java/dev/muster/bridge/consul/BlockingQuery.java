@@ -5,17 +5,23 @@ import com.google.protobuf.ByteString;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeResponse;
 import dev.muster.bridge.Changes;
+import dev.muster.bridge.Contact;
 import dev.muster.bridge.Renderer;
 import dev.muster.bridge.View;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * Answers a request for a list: at once, or when the list has another index than the client knows, or after the time that the
- * client wants to wait. Runs on the thread of the renderer.
+ * client wants to wait. A node that is cut off ends the wait early, so that the client learns it. Runs on the thread of the renderer.
  */
 final class BlockingQuery {
+    /** The longest wait at a node that is cut off. Without one, a client that has no other node would ask without a pause. */
+    private static final Duration CUT_OFF_WAIT = Duration.ofSeconds(5);
+
     private final ConsulLists list;
     private final ConsulQuery query;
     private final String name;
@@ -23,8 +29,9 @@ final class BlockingQuery {
     private final Changes changes;
     private final Renderer renderer;
     private final TextCache texts;
+    private final LongSupplier nanos;
     private final CompletableFuture<BridgeResponse> response = new CompletableFuture<>();
-    private final long started = System.nanoTime();
+    private final long started;
 
     BlockingQuery(
             ConsulLists list,
@@ -33,7 +40,8 @@ final class BlockingQuery {
             BridgeCaller caller,
             Changes changes,
             Renderer renderer,
-            TextCache texts) {
+            TextCache texts,
+            LongSupplier nanos) {
         this.list = list;
         this.query = query;
         this.name = name;
@@ -41,12 +49,18 @@ final class BlockingQuery {
         this.changes = changes;
         this.renderer = renderer;
         this.texts = texts;
+        this.nanos = nanos;
+        this.started = nanos.getAsLong();
     }
 
     CompletableFuture<BridgeResponse> start() {
         // Only the first check counts as a request of the client.
         renderer.execute(() -> check(caller::view));
         return response;
+    }
+
+    private Duration maxWait(Contact contact) {
+        return contact.isCutOff() && query.maxWait().compareTo(CUT_OFF_WAIT) > 0 ? CUT_OFF_WAIT : query.maxWait();
     }
 
     private void check(Supplier<View> views) {
@@ -58,14 +72,18 @@ final class BlockingQuery {
             CompletableFuture<Void> change =
                     query.index() == 0 ? CompletableFuture.completedFuture(null) : changes.next();
             View view = views.get();
+            Contact contact = caller.contact();
+            if (query.consistent()) {
+                contact.check();
+            }
             long index = list.index(view, query, name);
-            long left = query.maxWait().toNanos() - (System.nanoTime() - started);
+            long left = maxWait(contact).toNanos() - (nanos.getAsLong() - started);
             if (index != query.index() || left <= 0) {
                 ByteString json = texts.get(
                         new TextCache.Key(list, query.withoutPosition(), name, view.roles()),
                         new TextCache.Version(index, view.state().access().fingerprint()),
                         () -> list.list(view, query, name));
-                response.complete(ConsulBridge.response(json, index));
+                response.complete(ConsulBridge.response(json, index, contact));
             } else {
                 var unused = change.copy()
                         .completeOnTimeout(null, left, TimeUnit.NANOSECONDS)

@@ -9,6 +9,7 @@ import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.bridge.BridgeResponse;
 import dev.muster.bridge.Changes;
+import dev.muster.bridge.Contact;
 import dev.muster.bridge.HttpBridge;
 import dev.muster.bridge.Renderer;
 import dev.muster.core.Rejection;
@@ -86,7 +87,7 @@ public final class ConsulBridge implements HttpBridge {
         if (request.method().equals("GET")) {
             switch (path) {
                 case "agent/self" -> {
-                    return CompletableFuture.completedFuture(response(self()));
+                    return CompletableFuture.completedFuture(response(self(), caller));
                 }
                 case "status/leader" -> {
                     return leader(caller);
@@ -130,7 +131,11 @@ public final class ConsulBridge implements HttpBridge {
                 status,
                 BridgeResponse.TEXT,
                 ByteString.copyFromUtf8(reason),
-                status == TOO_MANY_REQUESTS ? Map.of() : headers(ConsulLists.LOWEST_INDEX));
+                status == TOO_MANY_REQUESTS
+                        ? Map.of()
+                        : headers(
+                                ConsulLists.LOWEST_INDEX,
+                                request.caller(Optional.empty()).contact()));
     }
 
     /** Clients without a token may send an empty one. */
@@ -144,7 +149,7 @@ public final class ConsulBridge implements HttpBridge {
     private CompletableFuture<BridgeResponse> list(
             ConsulLists list, BridgeRequest request, BridgeCaller caller, String name) {
         ConsulQuery query = ConsulQuery.of(request);
-        return new BlockingQuery(list, query, name, caller, changes, renderer, texts).start();
+        return new BlockingQuery(list, query, name, caller, changes, renderer, texts, System::nanoTime).start();
     }
 
     private static JsonObject self() {
@@ -165,21 +170,21 @@ public final class ConsulBridge implements HttpBridge {
                         .map(Member::getRaftAddress)
                         .findFirst()
                         .orElse(""))
-                .thenApply(address -> response(new JsonPrimitive(address)));
+                .thenApply(address -> response(new JsonPrimitive(address), caller));
     }
 
-    private static BridgeResponse response(JsonElement json) {
-        return response(ByteString.copyFromUtf8(json.toString()), ConsulLists.LOWEST_INDEX);
+    private static BridgeResponse response(JsonElement json, BridgeCaller caller) {
+        return response(ByteString.copyFromUtf8(json.toString()), ConsulLists.LOWEST_INDEX, caller.contact());
     }
 
-    static BridgeResponse response(ByteString json, long index) {
-        return new BridgeResponse(200, BridgeResponse.JSON, json, headers(index));
+    static BridgeResponse response(ByteString json, long index, Contact contact) {
+        return new BridgeResponse(200, BridgeResponse.JSON, json, headers(index, contact));
     }
 
-    private static Map<String, String> headers(long index) {
+    private static Map<String, String> headers(long index, Contact contact) {
         return Map.of(
                 "x-consul-index", Long.toString(index),
-                "x-consul-knownleader", "true",
-                "x-consul-lastcontact", "0");
+                "x-consul-knownleader", Boolean.toString(contact.silence().isZero()),
+                "x-consul-lastcontact", Long.toString(contact.silence().toMillis()));
     }
 }

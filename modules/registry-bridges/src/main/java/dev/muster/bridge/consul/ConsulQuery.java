@@ -18,8 +18,10 @@ import java.util.Set;
  * @param maxWait how long to wait for another one
  * @param passing whether the client wants only instances that take requests
  * @param tags the tags that an instance must have
+ * @param consistent whether the client prefers an error to the list of a node that is cut off
  */
-record ConsulQuery(String namespace, long index, Duration maxWait, boolean passing, List<String> tags) {
+record ConsulQuery(
+        String namespace, long index, Duration maxWait, boolean passing, List<String> tags, boolean consistent) {
     /** The name that Consul gives to a data center that has no other one. */
     static final String DATACENTER = "dc1";
 
@@ -50,12 +52,13 @@ record ConsulQuery(String namespace, long index, Duration maxWait, boolean passi
                 request.parameter("index").map(ConsulQuery::index).orElse(0L),
                 request.parameter("wait").map(ConsulQuery::duration).orElse(DEFAULT_WAIT),
                 isSet(request.parameter("passing")),
-                request.parameters().getOrDefault("tag", List.of()));
+                request.parameters().getOrDefault("tag", List.of()),
+                request.parameter("consistent").isPresent());
     }
 
     /** Returns the same query for a client that knows no answer. Its answer depends on nothing else. */
     ConsulQuery withoutPosition() {
-        return new ConsulQuery(namespace, 0, Duration.ZERO, passing, tags);
+        return new ConsulQuery(namespace, 0, Duration.ZERO, passing, tags, false);
     }
 
     private static boolean isSet(Optional<String> flag) {

@@ -46,9 +46,18 @@ public final class DnsPort implements AutoCloseable {
     private static final int LENGTH_BYTES = 2;
     private static final int IDLE_SECONDS = 10;
     private static final long STOP_MILLIS = 400;
+    /**
+     * A node that is cut off answers so late by UDP. Resolvers that measure their servers then prefer the others, and all clients still
+     * get an answer if there is no other. Above the 400 ms within which unbound takes servers for equal, and below the timeouts of
+     * clients, which begin at a second.
+     */
+    static final long CUT_OFF_DELAY_MILLIS = 600;
+    /** Further responses are sent at once. */
+    private static final int MAX_DELAYED = 5_000;
 
     private final EventLoopGroup thread = new IoThreads("muster-dns", 1);
     private final IntSupplier maxConnections;
+    private final Function<String, BridgeCaller> callers;
     private final DnsResponder responder;
     private final InetSocketAddress address;
     /** Confined to the thread. */
@@ -57,6 +66,7 @@ public final class DnsPort implements AutoCloseable {
     private DnsPort(InetSocketAddress address, IntSupplier maxConnections, Function<String, BridgeCaller> callers)
             throws IOException {
         this.maxConnections = maxConnections;
+        this.callers = callers;
         this.responder = new DnsResponder(callers, new SplittableRandom());
         Channel tcp = bind(new ServerBootstrap()
                 .group(thread)
@@ -110,14 +120,33 @@ public final class DnsPort implements AutoCloseable {
     }
 
     private final class Datagrams extends SimpleChannelInboundHandler<DatagramPacket> {
+        private int delayed;
+
         @Override
         protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
-            Optional<byte[]> response =
-                    responder.overUdp(ByteBufUtil.getBytes(packet.content()), host(packet.sender()));
+            InetSocketAddress client = packet.sender();
+            responder
+                    .overUdp(ByteBufUtil.getBytes(packet.content()), host(client))
+                    .ifPresent(response -> respond(context, response, client));
+        }
+
+        private void respond(ChannelHandlerContext context, byte[] response, InetSocketAddress client) {
+            if (delayed >= MAX_DELAYED || !callers.apply(host(client)).contact().isCutOff()) {
+                send(context, response, client);
+                return;
+            }
+            delayed++;
+            Runnable late = () -> {
+                delayed--;
+                send(context, response, client);
+            };
+            var unused = context.executor().schedule(late, CUT_OFF_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        private void send(ChannelHandlerContext context, byte[] response, InetSocketAddress client) {
             // Responses would pile up while the network takes none. The client asks again.
-            if (response.isPresent() && context.channel().isWritable()) {
-                var unused = context.writeAndFlush(
-                        new DatagramPacket(Unpooled.wrappedBuffer(response.get()), packet.sender()));
+            if (context.channel().isWritable()) {
+                var unused = context.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(response), client));
             }
         }
 

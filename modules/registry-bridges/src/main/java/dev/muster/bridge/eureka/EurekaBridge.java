@@ -23,6 +23,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>The list of changes, which Eureka offers, contains all instances. A client adds or updates each of them. If it then has more
  * instances than the list, its hash code differs from that of the list, and the client reads the whole list.
+ *
+ * <p>A node that is cut off refuses the list of changes. Only a client that has a list asks for it; after an error it keeps that list
+ * and tries the other nodes. A client that starts asks for the whole list, and always receives it.
  */
 public final class EurekaBridge implements HttpBridge {
     private static final String BASE = "/eureka";
@@ -42,7 +45,11 @@ public final class EurekaBridge implements HttpBridge {
         EurekaPath path = EurekaPath.of(request.path().substring(BASE.length()));
         BridgeCaller caller = request.caller(BasicToken.of(request));
         return switch (request.method() + " " + path.form()) {
-            case "GET apps", "GET apps/delta" -> list(request, caller, path);
+            case "GET apps" -> list(request, caller, path);
+            case "GET apps/delta" -> {
+                caller.contact().check();
+                yield list(request, caller, path);
+            }
             case "GET apps/APP" -> CompletableFuture.completedFuture(application(request, caller, path.service()));
             case "GET apps/APP/ID" -> CompletableFuture.completedFuture(instance(request, caller, path.instance()));
             case "POST apps/APP" -> register(request, caller, path.service());

@@ -192,7 +192,7 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
         try {
             advance();
         } catch (RuntimeException | Error noState) {
-            // This node has not caught up since its start. Clients keep what they know and use another one.
+            // This node has not caught up since its start. Clients keep what they know.
             List.copyOf(streams).forEach(stream -> fail(stream, noState));
         }
         long ended = System.nanoTime();

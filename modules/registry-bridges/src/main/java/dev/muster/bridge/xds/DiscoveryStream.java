@@ -2,6 +2,7 @@
 package dev.muster.bridge.xds;
 
 import com.google.common.base.Utf8;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.View;
@@ -82,6 +83,7 @@ final class DiscoveryStream {
             return false;
         }
         request.getResourceNamesList().forEach(name -> checkLength("resource_names", name, Resources.MAX_NAME_BYTES));
+        checkNotOlder(request.getVersionInfo());
         Subscription subscription = subscriptions.computeIfAbsent(type, Subscription::new);
         if (!subscription.isCurrent(request.getResponseNonce())
                 || !subscription.follow(request.getResourceNamesList())) {
@@ -107,6 +109,17 @@ final class DiscoveryStream {
     /** Ends the stream. */
     void fail(Throwable error) {
         client.onError(error);
+    }
+
+    /**
+     * A client that finds no node with a majority goes from one to the next. It must not exchange its lists for older ones. A node that
+     * has contact serves it all the same: it is about to catch up, or its revisions are those of a new epoch.
+     */
+    private void checkNotOlder(String clientVersion) {
+        Long revision = Longs.tryParse(clientVersion);
+        if (revision != null && revision > caller.state().revision()) {
+            caller.contact().check();
+        }
     }
 
     private static void checkLength(String field, String name, int maxBytes) {

@@ -2,21 +2,30 @@
 package dev.muster.bridge.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeResponse;
 import dev.muster.bridge.Changes;
+import dev.muster.bridge.Contact;
 import dev.muster.bridge.Renderer;
 import dev.muster.bridge.States;
+import dev.muster.core.RegistryState;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class BlockingQueryTest {
+    private static final Contact CUT_OFF = new Contact(Duration.ofSeconds(7), true);
+
     private final Changes changes = new Changes();
+    private final AtomicLong nanos = new AtomicLong();
+    private final AtomicInteger checks = new AtomicInteger();
+    private volatile Contact contact = Contact.CURRENT;
 
     @Test
     void aQueryIsOneRequestHoweverOftenItWakes() {
@@ -47,9 +56,74 @@ final class BlockingQueryTest {
         await().until(response::isCompletedExceptionally);
     }
 
+    @Test
+    void aNodeThatIsCutOffEndsTheWaitAndSaysHowOldItsListIs() {
+        CompletableFuture<BridgeResponse> response = start(States.reader(this::read, () -> {}, () -> contact));
+        contact = new Contact(Duration.ofSeconds(3), false);
+        nanos.addAndGet(Duration.ofSeconds(30).toNanos());
+        assertStillWaits(response);
+
+        contact = CUT_OFF;
+
+        await().until(() -> {
+            changes.onChange();
+            return response.isDone();
+        });
+        assertThat(response.join().status()).isEqualTo(200);
+        assertThat(response.join().headers())
+                .containsEntry("x-consul-knownleader", "false")
+                .containsEntry("x-consul-lastcontact", "7000");
+    }
+
+    @Test
+    void aClientThatComesBackToANodeThatIsCutOffWaitsAgain() {
+        assertStillWaits(start(States.reader(this::read, () -> {}, () -> CUT_OFF)));
+    }
+
+    @Test
+    void aConsistentQueryFailsWhenTheNodeIsCutOff() {
+        CompletableFuture<BridgeResponse> response = start(States.reader(this::read, () -> {}, () -> contact), true);
+        assertStillWaits(response);
+
+        contact = CUT_OFF;
+
+        await().until(() -> {
+            changes.onChange();
+            return response.isDone();
+        });
+        assertThatThrownBy(response::join).hasMessageContaining("no contact with a majority for 7 s");
+    }
+
+    private RegistryState read() {
+        checks.incrementAndGet();
+        return States.of(List.of());
+    }
+
+    /** A further check begins only if the previous one has not answered. */
+    private void assertStillWaits(CompletableFuture<BridgeResponse> response) {
+        int before = checks.get();
+        await().until(() -> {
+            changes.onChange();
+            return response.isDone() || checks.get() >= before + 2;
+        });
+        assertThat(response).isNotDone();
+    }
+
     private CompletableFuture<BridgeResponse> start(BridgeCaller caller) {
-        ConsulQuery query = new ConsulQuery("default", 1, Duration.ofMinutes(1), false, List.of());
-        return new BlockingQuery(ConsulLists.HEALTH, query, "orders", caller, changes, new Renderer(), new TextCache())
+        return start(caller, false);
+    }
+
+    private CompletableFuture<BridgeResponse> start(BridgeCaller caller, boolean consistent) {
+        ConsulQuery query = new ConsulQuery("default", 1, Duration.ofMinutes(1), false, List.of(), consistent);
+        return new BlockingQuery(
+                        ConsulLists.HEALTH,
+                        query,
+                        "orders",
+                        caller,
+                        changes,
+                        new Renderer(),
+                        new TextCache(),
+                        nanos::get)
                 .start();
     }
 }

@@ -21,8 +21,8 @@ final class TextCacheTest {
         "0, 0, 0, 100000",
     })
     void emptyListsAlsoFillTheCache(int nameChars, int namespaceChars, int tags, int lists) {
-        ConsulQuery query =
-                new ConsulQuery("n".repeat(namespaceChars), 0, Duration.ZERO, false, Collections.nCopies(tags, "t"));
+        ConsulQuery query = new ConsulQuery(
+                "n".repeat(namespaceChars), 0, Duration.ZERO, false, Collections.nCopies(tags, "t"), false);
         String name = "s".repeat(nameChars);
         for (int i = 0; i < lists; i++) {
             get(query, i + name);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.Contact;
 import dev.muster.bridge.States;
 import dev.muster.bridge.dns.DnsClient.Answer;
 import dev.muster.core.RegistryState;
@@ -61,6 +62,7 @@ final class DnsPortTest {
                             .setService("orders")
                             .setId("t1"))
                     .build()));
+    private volatile Contact contact = Contact.CURRENT;
     private DnsPort port;
     private DnsClient client;
 
@@ -69,13 +71,24 @@ final class DnsPortTest {
         port = DnsPort.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 () -> Integer.MAX_VALUE,
-                address -> States.reader(() -> state));
+                address -> States.reader(() -> state, () -> {}, () -> contact));
         client = new DnsClient(port.port());
     }
 
     @AfterEach
     void close() {
         port.close();
+    }
+
+    @Test
+    void nodeThatIsCutOffAnswersLate() throws IOException {
+        contact = new Contact(Duration.ofMinutes(1), true);
+        long asked = System.nanoTime();
+
+        assertThat(client.ask("orders.service.muster", 1).answers()).containsExactly("A 10.0.0.5");
+
+        assertThat(Duration.ofNanos(System.nanoTime() - asked).toMillis())
+                .isGreaterThanOrEqualTo(DnsPort.CUT_OFF_DELAY_MILLIS);
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import static dev.muster.bridge.States.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.Contact;
 import dev.muster.bridge.States;
 import dev.muster.bridge.xds.v3.ClusterLoadAssignment;
 import dev.muster.bridge.xds.v3.DiscoveryResponse;
@@ -24,6 +25,7 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -42,7 +44,8 @@ final class DiscoveryServiceTest {
 
     private volatile Supplier<RegistryState> state = () -> States.of(List.of());
     private volatile Runnable onRequest = () -> {};
-    private final BridgeCaller caller = States.reader(() -> state.get(), () -> onRequest.run());
+    private volatile Contact contact = Contact.CURRENT;
+    private final BridgeCaller caller = States.reader(() -> state.get(), () -> onRequest.run(), () -> contact);
     private final Resources resources = new Resources();
     private final DiscoveryService service = new DiscoveryService(
             () -> caller,
@@ -372,6 +375,29 @@ final class DiscoveryServiceTest {
         service.close();
         assertThat(client.awaitEnd().getCode()).isEqualTo(io.grpc.Status.Code.UNAVAILABLE);
         assertThat(new DiscoveryClient(channel).awaitEnd().getCode()).isEqualTo(io.grpc.Status.Code.UNAVAILABLE);
+    }
+
+    @Test
+    void nodeThatIsCutOffReplacesNoListWithAnOlderOne() throws InterruptedException {
+        registerOnly(instance("orders", "o1", "10.0.0.5", 80));
+        long revision = state.get().revision();
+        assertThat(returning(revision + 1).nextAssignments()).hasSize(1);
+
+        contact = new Contact(Duration.ofMinutes(1), true);
+
+        assertThat(returning(revision).nextAssignments()).hasSize(1);
+        DiscoveryClient newer = returning(revision + 1);
+        assertThat(newer.awaitEnd().getCode()).isEqualTo(io.grpc.Status.Code.UNAVAILABLE);
+        assertThat(newer.waitingResponses()).isZero();
+    }
+
+    /** Returns a client that has received this revision from another node. */
+    private DiscoveryClient returning(long revision) {
+        DiscoveryClient client = new DiscoveryClient(channel);
+        client.send(DiscoveryClient.request(ResourceType.ASSIGNMENT, "", "orders")
+                .setVersionInfo(Long.toString(revision))
+                .build());
+        return client;
     }
 
     @Test

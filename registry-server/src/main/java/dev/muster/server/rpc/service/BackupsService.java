@@ -7,6 +7,7 @@ import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.server.backup.ChunkedOutput;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.backup.FollowStream;
+import dev.muster.server.replica.Dismissals;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
@@ -42,6 +43,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
     private final Replica replica;
     private final Reads reads;
     private final EntryTail tail;
+    private final Dismissals dismissals;
     private final LongConsumer onBackup;
     private final ExecutorService writers = new ThreadPoolExecutor(
             0,
@@ -52,11 +54,13 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
             new DefaultThreadFactory("muster-backup", true));
 
     /** {@code onBackup} receives the time up to which a client has all changes, in milliseconds since 1970. */
-    public BackupsService(NodeInfo node, Replica replica, Reads reads, EntryTail tail, LongConsumer onBackup) {
+    public BackupsService(
+            NodeInfo node, Replica replica, Reads reads, EntryTail tail, Dismissals dismissals, LongConsumer onBackup) {
         this.node = node;
         this.replica = replica;
         this.reads = reads;
         this.tail = tail;
+        this.dismissals = dismissals;
         this.onBackup = onBackup;
     }
 
@@ -83,9 +87,15 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
     public void follow(FollowBackupRequest request, StreamObserver<FollowBackupResponse> observer) {
         PacedSender<FollowBackupResponse> sender =
                 new PacedSender<>((ServerCallStreamObserver<FollowBackupResponse>) observer);
-        begin(
-                sender,
-                () -> new FollowStream(node.groupId(), replica, tail, sender, onBackup).run(request.getResumeToken()));
+        begin(sender, () -> {
+            FollowStream stream = new FollowStream(node.groupId(), replica, tail, sender, onBackup);
+            Dismissals.Stay stay = dismissals.add(stream::endWhenIdle);
+            try {
+                stream.run(request.getResumeToken());
+            } finally {
+                stay.remove();
+            }
+        });
     }
 
     private interface Work {

@@ -5,6 +5,7 @@ import dev.muster.core.Rejection;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.history.EventTail;
 import dev.muster.server.history.TailSink;
+import dev.muster.server.replica.Dismissals;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.access.Visibility;
@@ -25,11 +26,13 @@ import java.util.concurrent.CompletableFuture;
 public final class EventsService extends EventsGrpc.EventsImplBase {
     private final EventHistory history;
     private final Reads reads;
+    private final Dismissals dismissals;
     private final Unary unary;
 
-    public EventsService(EventHistory history, Reads reads, Unary unary) {
+    public EventsService(EventHistory history, Reads reads, Dismissals dismissals, Unary unary) {
         this.history = history;
         this.reads = reads;
+        this.dismissals = dismissals;
         this.unary = unary;
     }
 
@@ -49,7 +52,12 @@ public final class EventsService extends EventsGrpc.EventsImplBase {
         }
         EventTail tail = history.tail(request, new Sink(client, reads, Caller.current()));
         client.setOnReadyHandler(tail::ready);
-        client.setOnCancelHandler(tail::close);
+        Dismissals.Stay stay = dismissals.add(tail::endSoon);
+        client.setOnCloseHandler(stay::remove);
+        client.setOnCancelHandler(() -> {
+            stay.remove();
+            tail.close();
+        });
     }
 
     private CompletableFuture<ListEventsResponse> page(ListEventsRequest request) {

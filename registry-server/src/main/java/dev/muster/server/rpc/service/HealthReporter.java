@@ -55,6 +55,12 @@ public final class HealthReporter {
         report(replica);
     }
 
+    /** Whether this node is ready now, whatever has been published. */
+    public boolean isReady() {
+        Replica replica = followed;
+        return replica != null && health.notReady(replica).isEmpty();
+    }
+
     public void stop() {
         published.enterTerminalState();
     }

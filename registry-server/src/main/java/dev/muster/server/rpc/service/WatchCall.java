@@ -6,6 +6,7 @@ import dev.muster.core.AccessGate;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.Validation;
+import dev.muster.server.replica.Dismissals;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.Caller;
@@ -42,12 +43,14 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
     private final ServerCallStreamObserver<ByteString> client;
     private final Consumer<WatchCall> onEnd;
     private final WatchSubscriptions stream;
+    private final Dismissals.Stay stay;
     private final Map<Long, WatchRequest> subscriptions = new ConcurrentHashMap<>();
     private boolean greeted;
 
     WatchCall(
             NodeInfo node,
             Backend backend,
+            Dismissals dismissals,
             Timeouts timeouts,
             Caller caller,
             ServerCallStreamObserver<ByteString> client,
@@ -59,6 +62,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
         this.client = client;
         this.onEnd = onEnd;
         this.stream = backend.watches().open(this);
+        this.stay = dismissals.add(stream::end);
     }
 
     void start() {
@@ -81,6 +85,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
     }
 
     private void close() {
+        stay.remove();
         stream.close();
         onEnd.accept(this);
     }

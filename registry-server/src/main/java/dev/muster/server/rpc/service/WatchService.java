@@ -2,6 +2,7 @@
 package dev.muster.server.rpc.service;
 
 import com.google.protobuf.ByteString;
+import dev.muster.server.replica.Dismissals;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.v1.WatchGrpc;
 import dev.muster.v1.WatchRequest;
@@ -17,12 +18,14 @@ import io.grpc.stub.StreamObserver;
 public final class WatchService implements BindableService {
     private final NodeInfo node;
     private final Backend backend;
+    private final Dismissals dismissals;
     private final Timeouts timeouts;
     private final OpenCalls<WatchCall> calls = new OpenCalls<>();
 
-    public WatchService(NodeInfo node, Backend backend, Timeouts timeouts) {
+    public WatchService(NodeInfo node, Backend backend, Dismissals dismissals, Timeouts timeouts) {
         this.node = node;
         this.backend = backend;
+        this.dismissals = dismissals;
         this.timeouts = timeouts;
     }
 
@@ -50,6 +53,7 @@ public final class WatchService implements BindableService {
         WatchCall call = new WatchCall(
                 node,
                 backend,
+                dismissals,
                 timeouts,
                 Caller.current(),
                 (ServerCallStreamObserver<ByteString>) observer,

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.eureka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.BridgeRequest;
+import dev.muster.bridge.Contact;
+import dev.muster.bridge.States;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import dev.muster.v1.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class CutOffEurekaTest {
+    private static final RegistryState STATE =
+            States.of(List.of(States.instance("orders", "o1", "10.0.0.5", 80).build()));
+
+    @Test
+    void clientWithAListIsSentAwayAndOneWithoutGetsIt() {
+        Contact cutOff = new Contact(Duration.ofMinutes(1), true);
+
+        assertThatExceptionOfType(Rejection.class)
+                .isThrownBy(() -> get("/eureka/apps/delta", cutOff))
+                .matches(refusal -> refusal.error().getReason() == Reason.REASON_UNAVAILABLE);
+        assertThat(get("/eureka/apps", cutOff)).contains("10.0.0.5");
+    }
+
+    @Test
+    void electionSendsNobodyAway() {
+        assertThat(get("/eureka/apps/delta", new Contact(Duration.ofSeconds(2), false)))
+                .contains("10.0.0.5");
+    }
+
+    private static String get(String path, Contact contact) {
+        return new EurekaBridge().answer(new Get(path, contact)).join().body().toStringUtf8();
+    }
+
+    private record Get(String path, Contact contact) implements BridgeRequest {
+        @Override
+        public String method() {
+            return "GET";
+        }
+
+        @Override
+        public Map<String, List<String>> parameters() {
+            return Map.of();
+        }
+
+        @Override
+        public Optional<String> header(String name) {
+            return Optional.empty();
+        }
+
+        @Override
+        public String body() {
+            return "";
+        }
+
+        @Override
+        public BridgeCaller caller(Optional<String> token) {
+            return States.reader(() -> STATE, () -> {}, () -> contact);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc;
+
+import dev.muster.server.replica.Dismissals;
+import dev.muster.server.replica.MajorityContact;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes clients of xDS leave a node that is cut off. After a failed stream, gRPC opens the next one on the same connection. After a
+ * closed connection or GOAWAY, it begins with its first address again. It tries the next address only if an attempt to connect fails
+ * before the server has sent its settings. So the node closes the connection, and {@linkplain ConnectionRefusals refuses} the next
+ * attempt. Thread-safe.
+ */
+final class XdsConnections implements ServerInterceptor {
+    /** A client that finds no other node has no stream for a few seconds, and cannot follow further services meanwhile. */
+    static final Duration STAY = Duration.ofSeconds(30);
+
+    private final MajorityContact contact;
+    private final Dismissals dismissals;
+    private final ConnectionRefusals refusals;
+    /** All connections of the port, because the first call shows only later which of them are for xDS. */
+    private final Map<SocketAddress, Channel> connections = new ConcurrentHashMap<>();
+
+    XdsConnections(MajorityContact contact, Dismissals dismissals, ConnectionRefusals refusals) {
+        this.contact = contact;
+        this.dismissals = dismissals;
+        this.refusals = refusals;
+    }
+
+    /** Returns whether the port should accept this new connection. */
+    boolean admit(Channel connection) {
+        if (!(connection.remoteAddress() instanceof InetSocketAddress client)) {
+            // The client has closed it already.
+            return false;
+        }
+        if (refusals.take(client.getAddress()) && contact.isCutOff()) {
+            return false;
+        }
+        connections.put(client, connection);
+        connection.closeFuture().addListener(closed -> connections.remove(client, connection));
+        return true;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        SocketAddress client = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        ServerCall<Q, R> observed = new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void close(Status status, Metadata trailers) {
+                super.close(status, trailers);
+                // A node that has never caught up has nothing to serve.
+                if (status.getCode() == Status.Code.UNAVAILABLE && contact.isCutOff()) {
+                    dismiss(client);
+                }
+            }
+        };
+        ServerCall.Listener<Q> listener = next.startCall(observed, headers);
+        Dismissals.Stay stay = dismissals.add(STAY, cutOff -> dismiss(client));
+        return new SimpleForwardingServerCallListener<>(listener) {
+            @Override
+            public void onCancel() {
+                stay.remove();
+                super.onCancel();
+            }
+
+            @Override
+            public void onComplete() {
+                stay.remove();
+                super.onComplete();
+            }
+        };
+    }
+
+    private void dismiss(@Nullable SocketAddress client) {
+        if (client instanceof InetSocketAddress address) {
+            Channel connection = connections.remove(address);
+            if (connection != null) {
+                refusals.add(address.getAddress());
+                // Past the handler of gRPC, which would wait for the end of all streams.
+                connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+            }
+        }
+    }
+}
