@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * resumes there with its token, which is valid at every node of the cluster, and keeps its list in the meantime. When
  * the client leaves its {@link HomeCluster}, all views start with a complete list.
  *
+ * <p><b>Old nodes.</b> A node without contact with a majority keeps sending frames, with a growing age. The client takes its lists,
+ * and then tries the other nodes. If all of them are old, it goes from one to the next slowly.
+ *
  * <p><b>Progress frames.</b> A progress frame concerns the subscriptions that the node knew when it sent the frame. A
  * view applies it only after its own first frame of this stream, because earlier changes for the view may still be on
  * their way.
@@ -62,6 +65,13 @@ public final class WatchStream {
      */
     static final Duration RESUBSCRIBE_PAUSE = Duration.ofSeconds(5);
 
+    /** A node whose state may be older is not current. A node with watches confirms its state each second, except in an election. */
+    static final Duration MAX_AGE = Duration.ofSeconds(8);
+    /** The time at an old node while another one may be current. The first lists arrive within it. */
+    static final Duration SHORT_STAY = Duration.ofMillis(500);
+    /** The time at a node that does not know its age, or at an old one if all are old. A progress frame arrives within it. */
+    static final Duration LONG_STAY = Duration.ofSeconds(6);
+
     private static final Logger LOG = LoggerFactory.getLogger(WatchStream.class);
 
     private final EventLoop loop;
@@ -78,6 +88,9 @@ public final class WatchStream {
     private int failures;
     /** Why the last of these streams ended; null after a success. */
     private @Nullable MusterException problem;
+
+    /** The number of streams to nodes that were not current, since the last frame of a current one. */
+    private int oldNodes;
 
     private boolean closed;
 
@@ -206,6 +219,8 @@ public final class WatchStream {
         private final Map<LiveView, Long> watchIds = new LinkedHashMap<>();
         private final Set<LiveView> startedViews = new LinkedHashSet<>();
         private long nextWatch = 1;
+        /** Runs while the last frame did not show a current node. */
+        private EventLoop.@Nullable Timer leaveTimer;
 
         void open() {
             node.open(observer ->
@@ -256,11 +271,32 @@ public final class WatchStream {
             from.requestNext();
         }
 
+        private void checkAge(Header header) {
+            boolean known = header.getAgeMillis() >= 0;
+            if (known && header.getAgeMillis() <= MAX_AGE.toMillis()) {
+                oldNodes = 0;
+                if (leaveTimer != null) {
+                    leaveTimer.cancel();
+                    leaveTimer = null;
+                }
+            } else if (leaveTimer == null) {
+                oldNodes++;
+                boolean hurry = known && oldNodes < nodePool.addresses().size();
+                leaveTimer = loop.schedule(hurry ? SHORT_STAY : LONG_STAY, this::leave);
+            }
+        }
+
+        private void leave() {
+            fail(ErrorMapper.error(
+                    Reason.REASON_UNAVAILABLE, "the node cannot confirm with a majority that its lists are current"));
+        }
+
         private void fail(Error error) {
             node.fail(new CallFailure(error, true, true));
         }
 
         private void helloReceived(WatchHelloReply hello) {
+            checkAge(hello.getHeader());
             cluster.greeted(node.address(), hello.getClusterId(), hello.getHeader())
                     .ifPresentOrElse(this::fail, () -> monitor.works(ConnectionMonitor.Stream.VIEWS, node.address()));
         }
@@ -287,6 +323,7 @@ public final class WatchStream {
 
         private void frameApplied(LiveView view, FrameResult result, Header header) {
             resetFailures();
+            checkAge(header);
             if (result == FrameResult.GAP) {
                 unsubscribe(view);
                 view.copy().clearToken();

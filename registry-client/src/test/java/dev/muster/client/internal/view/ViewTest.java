@@ -342,6 +342,68 @@ class ViewTest {
         assertThat(done(view.ready()).instances()).hasSize(1);
     }
 
+    @Test
+    void nodeWhoseListGrowsOldIsLeft() {
+        StartedView started = startedView("a");
+        started.stream.age(WatchStream.MAX_AGE.toMillis()).progress(11);
+        await().until(() -> started.view.revision() == 11);
+        muster.loop.advance(WatchStream.LONG_STAY);
+        assertThat(other.watches).as("an election is no reason to leave").isEmpty();
+
+        started.stream.age(WatchStream.MAX_AGE.toMillis() + 1).progress(12);
+        await().until(() -> started.view.revision() == 12);
+        muster.loop.advance(WatchStream.SHORT_STAY);
+
+        done(started.stream.ended);
+        FakeWatch next = other.nextWatch();
+        next.answerHello();
+        assertThat(next.subscription().getResumeToken()).isEqualTo(FakeWatch.token(10));
+        assertThat(ids(started.view)).containsExactly("a");
+    }
+
+    @Test
+    void nodeThatDoesNotKnowItsAgeHasTimeToLearnIt() {
+        ServiceView view = muster.client.view("payments");
+        FakeWatch stream = serve(node, view, -1, 10);
+        muster.loop.advance(WatchStream.LONG_STAY.minusMillis(1));
+        stream.age(0).progress(11);
+        await().until(() -> view.revision() == 11);
+        muster.loop.advance(WatchStream.LONG_STAY);
+
+        stream.age(-1).progress(12);
+        await().until(() -> view.revision() == 12);
+        muster.loop.advance(WatchStream.LONG_STAY);
+
+        done(stream.ended);
+    }
+
+    @Test
+    void ifAllNodesAreOldTheListArrivesAndTheNodesAreChangedSlowly() {
+        long old = Duration.ofMinutes(1).toMillis();
+        ServiceView view = muster.client.view("payments");
+        FakeWatch first = serve(node, view, old, 10);
+        muster.loop.advance(WatchStream.SHORT_STAY);
+        done(first.ended);
+
+        FakeWatch second = serve(other, view, old, 11);
+        muster.loop.advance(WatchStream.LONG_STAY.minusMillis(1));
+        second.progress(12);
+        await().until(() -> view.revision() == 12);
+        muster.loop.advance(Duration.ofMillis(1));
+
+        done(second.ended);
+        assertThat(ids(view)).containsExactly("a");
+    }
+
+    /** Answers the next stream with a list of this age. */
+    private static FakeWatch serve(FakeNode at, ServiceView view, long ageMillis, long revision) {
+        FakeWatch stream = at.nextWatch().age(ageMillis);
+        stream.answerHello();
+        stream.snapshot(stream.subscription().getWatch(), revision, "a");
+        await().until(() -> view.revision() == revision);
+        return stream;
+    }
+
     private record StartedView(ServiceView view, FakeWatch stream, long watch) {}
 
     /** Creates a view that has received these instances at revision 10. */
