@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.replica;
+
+import dev.muster.core.RegistryState;
+import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.Genesis;
+import dev.muster.internal.v1.Stamp;
+import dev.muster.internal.v1.TermStarted;
+
+/** Creates the first command of a term. In a new or restored cluster it also begins the epoch. Stateless. */
+public final class TermStart {
+    private TermStart() {}
+
+    /**
+     * Returns the command of a leader that has applied all entries of earlier terms.
+     *
+     * @param genesis what the configuration of the leader proposes for a new epoch
+     * @param silenceMillis the time since the leader last heard its predecessor
+     * @param electionMillis the time since it started the election
+     */
+    public static Command command(
+            String node, Genesis genesis, RegistryState state, int silenceMillis, int electionMillis) {
+        return Command.newBuilder()
+                .setStamp(Stamp.newBuilder().setNode(node))
+                .setTermStarted(TermStarted.newBuilder()
+                        .setNode(node)
+                        .setGenesis(fit(genesis, state))
+                        .setSilenceMillis(silenceMillis)
+                        .setElectionMillis(electionMillis))
+                .build();
+    }
+
+    /**
+     * Uses the feature level of the state, if it has one: the state of a backup keeps its level and its access rules, and the
+     * core rejects a genesis with a higher level.
+     */
+    private static Genesis fit(Genesis genesis, RegistryState state) {
+        Genesis.Builder fitted = genesis.toBuilder();
+        if (state.featureLevel() != 0) {
+            fitted.setFeatureLevel(state.featureLevel()).clearOperatorCertificate();
+        }
+        return fitted.build();
+    }
+}
