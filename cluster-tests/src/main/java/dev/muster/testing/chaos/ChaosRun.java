@@ -188,6 +188,7 @@ public final class ChaosRun {
         Map<String, Long> faults = history.faults().stream()
                 .collect(Collectors.groupingBy(Fault::kind, TreeMap::new, Collectors.counting()));
         String broken = Stream.of(Violation.Guarantee.values())
+                .filter(guarantee -> !guarantee.needsSimulation())
                 .map(guarantee -> guarantee.title() + "="
                         + violations.stream()
                                 .filter(violation -> violation.guarantee() == guarantee)

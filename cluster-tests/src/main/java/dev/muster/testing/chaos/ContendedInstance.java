@@ -5,7 +5,7 @@ package dev.muster.testing.chaos;
  * The instance of a service that all clients currently write. A new instance replaces it before its history becomes too
  * long for the linearizability check, or has too many unknown outcomes. Thread-safe.
  */
-final class ContendedInstance {
+public final class ContendedInstance {
     private static final int CALLS_PER_INSTANCE = 150;
     private static final int UNKNOWN_PER_INSTANCE = 8;
 
@@ -14,7 +14,7 @@ final class ContendedInstance {
     private int calls;
     private int unknown;
 
-    ContendedInstance(String service) {
+    public ContendedInstance(String service) {
         this.service = service;
     }
 
@@ -23,7 +23,7 @@ final class ContendedInstance {
     }
 
     /** Returns the id of the instance for the next call. */
-    synchronized String nextId() {
+    public synchronized String nextId() {
         if (calls >= CALLS_PER_INSTANCE || unknown >= UNKNOWN_PER_INSTANCE) {
             instance++;
             calls = 0;
@@ -34,7 +34,7 @@ final class ContendedInstance {
     }
 
     /** Records a call with an unknown outcome. */
-    synchronized void unknown() {
+    public synchronized void unknown() {
         unknown++;
     }
 }

@@ -8,7 +8,6 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Fate;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.WriteResult;
 import dev.muster.testing.history.History;
@@ -118,23 +117,12 @@ final class InstanceClient {
         try {
             call.ok("", write.get().position().revision());
         } catch (MusterException e) {
-            Outcome outcome = outcome(e);
+            Outcome outcome = Outcome.of(e);
             if (outcome == Outcome.UNKNOWN) {
                 target.unknown();
             }
             call.failed(outcome);
         }
-    }
-
-    private static Outcome outcome(MusterException e) {
-        if (e.fate() != Fate.NOT_APPLIED) {
-            return Outcome.UNKNOWN;
-        }
-        return switch (e.reason()) {
-            case NOT_FOUND -> Outcome.ABSENT;
-            case CONFLICT -> Outcome.CONFLICT;
-            default -> Outcome.REFUSED;
-        };
     }
 
     private String nextValue() {

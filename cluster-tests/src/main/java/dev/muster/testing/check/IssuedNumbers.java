@@ -45,6 +45,21 @@ public final class IssuedNumbers {
         return violations;
     }
 
+    /** Checks that no number was returned twice, for numbers of any width that were taken one by one. */
+    public static List<Violation> checkUnique(List<Operation> operations) {
+        List<Violation> violations = new ArrayList<>();
+        Map<String, Operation> taken = new HashMap<>();
+        for (Operation take : operations) {
+            if (take.kind() == Kind.TAKE && take.outcome() == Outcome.OK) {
+                Operation before = taken.putIfAbsent(take.key() + " " + take.result(), take);
+                if (before != null) {
+                    violations.add(violation(take, "another number than " + before));
+                }
+            }
+        }
+        return violations;
+    }
+
     private static void checkDisjoint(List<Operation> issued, List<Violation> violations) {
         List<Operation> byFirst = issued.stream()
                 .sorted(Comparator.comparingLong(IssuedNumbers::first))

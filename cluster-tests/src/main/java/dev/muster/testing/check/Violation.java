@@ -28,8 +28,19 @@ public record Violation(Guarantee guarantee, String text, long at, String where)
         LATE_EXPIRIES,
         /** One client at a time holds a lock, and fencing tokens rise. */
         LOCKS,
+        /** While a majority works, clients get what they wait for, and keep what they have. */
+        PROGRESS,
+        /** No client reports a state that is false. */
+        FALSE_STATES,
+        /** A restore ends all locks and lets tokens rise, and no client goes back behind it. */
+        RESTORES,
         /** The check could not decide. */
         UNDECIDED;
+
+        /** Returns whether the check needs the true state of the registry at each moment, which only a simulation knows. */
+        public boolean needsSimulation() {
+            return this == PROGRESS || this == FALSE_STATES || this == RESTORES;
+        }
 
         /** Returns the name in the output. */
         public String title() {

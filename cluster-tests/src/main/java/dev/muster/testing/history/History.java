@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** The recorded history of a run. A call without an end has an unknown outcome. Thread-safe. */
 public final class History {
@@ -17,6 +18,17 @@ public final class History {
     private final List<ObservedList> observed = new ArrayList<>();
     private final List<LeaseHistory> leases = new ArrayList<>();
     private final List<LockHistory> locks = new ArrayList<>();
+    private final LongSupplier clock;
+
+    /** Creates a history in real time. */
+    public History() {
+        this(System::nanoTime);
+    }
+
+    /** Creates a history whose calls take their times from this clock, in nanoseconds. */
+    public History(LongSupplier clock) {
+        this.clock = clock;
+    }
 
     /** Records the start of a call. */
     public synchronized Pending begin(String client, Kind kind, String key, String argument, String expected) {
@@ -99,7 +111,7 @@ public final class History {
         private final String key;
         private final String argument;
         private final String expected;
-        private final long invoked = System.nanoTime();
+        private final long invoked = clock.getAsLong();
 
         private Pending(String client, Kind kind, String key, String argument, String expected) {
             this.client = client;
@@ -121,7 +133,7 @@ public final class History {
 
         private Operation ended(Outcome outcome, String result, long revision) {
             return new Operation(
-                    client, kind, key, argument, expected, outcome, result, revision, invoked, System.nanoTime());
+                    client, kind, key, argument, expected, outcome, result, revision, invoked, clock.getAsLong());
         }
     }
 }

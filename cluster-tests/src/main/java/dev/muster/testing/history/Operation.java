@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.history;
 
+import dev.muster.client.MusterException;
+
 /**
  * A call of a client, from its start to its answer. Immutable.
  *
@@ -59,7 +61,19 @@ public record Operation(
         /** The call was not executed and will not be, for a reason that does not depend on the state. */
         REFUSED,
         /** The outcome is unknown. The call may take effect at any time after its start, or never. */
-        UNKNOWN
+        UNKNOWN;
+
+        /** Returns the outcome of a write to an instance that has failed. */
+        public static Outcome of(MusterException failure) {
+            if (failure.fate() != MusterException.Fate.NOT_APPLIED) {
+                return UNKNOWN;
+            }
+            return switch (failure.reason()) {
+                case NOT_FOUND -> ABSENT;
+                case CONFLICT -> CONFLICT;
+                default -> REFUSED;
+            };
+        }
     }
 
     /** Returns whether the call changes the registry if it succeeds. */

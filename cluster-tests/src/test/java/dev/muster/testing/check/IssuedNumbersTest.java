@@ -74,6 +74,14 @@ final class IssuedNumbersTest {
         assertRejected("one request", ledger(range("a", 1, 5), range("a", 6, 10)), take("a", 1, 5, 1));
     }
 
+    @Test
+    void singleNumberThatIsReturnedTwiceIsDetected() {
+        assertThat(IssuedNumbers.checkUnique(List.of(take("a", 7, 1, 1), take("b", 8, 1, 1))))
+                .isEmpty();
+        assertThat(IssuedNumbers.checkUnique(List.of(take("a", 7, 1, 1), take("b", 7, 1, 3))))
+                .hasSize(1);
+    }
+
     private static void assertAccepted(KeyLedger ledger, Operation... calls) {
         assertThat(IssuedNumbers.check(List.of(calls), ledger)).isEmpty();
     }

@@ -53,7 +53,7 @@ public final class KeyspaceMapper {
         return new KeySet(first, Math.toIntExact(keys.getLast().getLow() - first.low() + 1));
     }
 
-    static KeyspaceInfo keyspaceInfo(dev.muster.v1.Keyspace keyspace) {
+    public static KeyspaceInfo keyspaceInfo(dev.muster.v1.Keyspace keyspace) {
         return new KeyspaceInfo(
                 keyspace.getName(),
                 keyspace.getWidth(),
@@ -68,7 +68,7 @@ public final class KeyspaceMapper {
                 keyspace.getSummarised());
     }
 
-    static LedgerRange ledgerRange(dev.muster.v1.LedgerRange range) {
+    public static LedgerRange ledgerRange(dev.muster.v1.LedgerRange range) {
         return new LedgerRange(
                 key(range.getKeys().getFirst()),
                 key(range.getKeys().getLast()),
