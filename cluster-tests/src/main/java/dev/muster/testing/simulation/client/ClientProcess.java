@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.testing.simulation.client;
+
+import dev.muster.client.ClientOptions;
+import dev.muster.client.MusterException;
+import dev.muster.client.internal.GrpcClient;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.testing.history.Periods;
+import dev.muster.testing.history.Sighting;
+import dev.muster.testing.history.Span;
+import dev.muster.testing.simulation.kernel.Host;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** One run of an application, with its client. It offers time, chance and the trace to the activities in it. Not thread-safe. */
+final class ClientProcess {
+    final Stage stage;
+    final GrpcClient client;
+    final ClientOptions options;
+
+    private final Host host;
+    private final SimulatedLoop loop;
+    private final Periods.Recorder health = new Periods.Recorder();
+    private final List<Runnable> closeActions = new ArrayList<>();
+    private boolean closed;
+    private boolean disturbed;
+    private long resumed = Long.MIN_VALUE;
+
+    /** Starts a process on a machine. The name of the client has to be unique in the run. */
+    ClientProcess(Stage stage, String machine, ClientOptions options) {
+        this.stage = stage;
+        this.options = options;
+        this.host = stage.scheduler.newHost(machine);
+        this.loop = new SimulatedLoop(host);
+        this.client = new GrpcClient(
+                options,
+                loop,
+                new SplittableRandom(random().nextLong()),
+                address -> stage.network.connect(host, address));
+        stage.observations.clients.add(new Observations.Client(options, health));
+        updateHealth();
+    }
+
+    String name() {
+        return options.clientName();
+    }
+
+    // ---- life -------------------------------------------------------------------------------------------------------
+
+    void pause() {
+        host.pause();
+        updateHealth();
+    }
+
+    void resume() {
+        if (host.isPaused()) {
+            resumed = now();
+            host.resume();
+            updateHealth();
+        }
+    }
+
+    void kill() {
+        host.kill();
+        updateHealth();
+    }
+
+    /** Records whether a fault of the network concerns this process. */
+    void setDisturbed(boolean value) {
+        disturbed = value;
+        updateHealth();
+    }
+
+    /** Closes the client. The process runs on for this time, and then calls {@code exit}. */
+    void close(Duration lingering, Runnable exit) {
+        note(Occurrence.CLIENT_CLOSED, "");
+        closed = true;
+        updateHealth();
+        closeActions.forEach(Runnable::run);
+        when(client.closeAsync(), (nothing, failure) -> {
+            var unused = host.schedule(lingering, exit);
+        });
+    }
+
+    /** Runs the action before the client is closed. */
+    void onClose(Runnable action) {
+        closeActions.add(action);
+    }
+
+    void onKill(Runnable action) {
+        host.onKill(action);
+    }
+
+    boolean isKilled() {
+        return host.isKilled();
+    }
+
+    /** Returns whether the process runs, and has run the tasks that were waiting for the end of a pause. */
+    boolean isAwake() {
+        return host.isRunning() && now() > resumed;
+    }
+
+    private void updateHealth() {
+        health.set(host.isRunning() && !closed && !disturbed, now());
+    }
+
+    // ---- time -------------------------------------------------------------------------------------------------------
+
+    /** The time of the run, by which histories are judged. */
+    long now() {
+        return stage.scheduler.nanoTime();
+    }
+
+    /** Takes the next step of an activity after the delay, unless the client is closed. */
+    void after(Duration delay, Runnable step) {
+        var unused = host.schedule(delay, () -> {
+            if (!closed) {
+                step.run();
+            }
+        });
+    }
+
+    /** Like {@link #after}, for a step that adds to the load. */
+    void beginAfter(Duration delay, Runnable step) {
+        after(delay, () -> {
+            if (stage.loaded) {
+                step.run();
+            }
+        });
+    }
+
+    /**
+     * Passes the result of a call on in a task of its own, so that no future swallows an exception. A cancelled call has neither a value
+     * nor a failure. Any failure other than a {@link MusterException} ends the run.
+     */
+    <T> void when(CompletableFuture<T> call, BiConsumer<@Nullable T, @Nullable MusterException> action) {
+        Futures.whenDone(
+                call,
+                (value, thrown) -> host.execute(() -> {
+                    if (thrown instanceof MusterException failure) {
+                        action.accept(null, failure);
+                    } else if (thrown == null || call.isCancelled()) {
+                        action.accept(value, null);
+                    } else {
+                        throw new IllegalStateException(
+                                "a call of " + name() + " failed (expected: a MusterException)", thrown);
+                    }
+                }));
+    }
+
+    /** Lets the callback that is running take this time. */
+    void keepBusy(Duration time) {
+        loop.keepBusy(time);
+    }
+
+    // ---- chance -----------------------------------------------------------------------------------------------------
+
+    RandomGenerator random() {
+        return stage.scheduler.random();
+    }
+
+    boolean chance(int percent) {
+        return random().nextInt(100) < percent;
+    }
+
+    <T> T anyOf(List<T> choices) {
+        return choices.get(random().nextInt(choices.size()));
+    }
+
+    Duration millis(long least, long most) {
+        return stage.scheduler.between(Duration.ofMillis(least), Duration.ofMillis(most));
+    }
+
+    Duration seconds(long least, long most) {
+        return stage.scheduler.between(Duration.ofSeconds(least), Duration.ofSeconds(most));
+    }
+
+    // ---- trace ------------------------------------------------------------------------------------------------------
+
+    void trace(String what) {
+        stage.scheduler.trace(name(), what);
+    }
+
+    /** Counts and traces an occurrence. */
+    void note(Occurrence occurrence, String details) {
+        stage.scheduler.count(occurrence.title());
+        trace(details.isEmpty() ? occurrence.title() : occurrence.title() + ": " + details);
+    }
+
+    /** Records which cluster has given an answer that the client received since this moment. */
+    void sighted(String what, int epoch, long since) {
+        stage.observations.sightings.add(new Sighting(name(), what, epoch, new Span(since, now())));
+    }
+}
