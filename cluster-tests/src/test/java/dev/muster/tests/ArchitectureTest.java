@@ -10,13 +10,15 @@ import com.tngtech.archunit.lang.ArchRule;
 
 @AnalyzeClasses(packages = {"dev.muster.testing", "dev.muster.tests"})
 final class ArchitectureTest {
-    /** The exception is the class that starts and ends a node. */
+    /** The exceptions are the class that starts and ends a node, and the simulation, which composes nodes and clients itself. */
     @ArchTest
     static final ArchRule testKitUsesOnlyTheClientApi = noClasses()
             .that()
             .resideInAPackage("dev.muster.testing..")
             .and()
             .doNotHaveSimpleName("EmbeddedNode")
+            .and()
+            .resideOutsideOfPackage("dev.muster.testing.simulation..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
