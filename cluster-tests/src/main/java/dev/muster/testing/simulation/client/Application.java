@@ -39,6 +39,11 @@ public final class Application {
         return name;
     }
 
+    /** Returns whether the current process has received a list or a number from the newest cluster. */
+    public boolean hasSeenNewestEpoch() {
+        return process.newestSightedEpoch() == stage.truth.newestEpoch();
+    }
+
     /** Stops the process, as SIGSTOP does. */
     public void pause() {
         process.pause();

@@ -28,6 +28,7 @@ final class ClientProcess {
     private final SimulatedLoop loop;
     private final Periods.Recorder health = new Periods.Recorder();
     private final List<Runnable> closeActions = new ArrayList<>();
+    private int newestSightedEpoch;
     private boolean closed;
     private boolean disturbed;
     private long resumed = Long.MIN_VALUE;
@@ -193,8 +194,13 @@ final class ClientProcess {
         trace(details.isEmpty() ? occurrence.title() : occurrence.title() + ": " + details);
     }
 
+    int newestSightedEpoch() {
+        return newestSightedEpoch;
+    }
+
     /** Records which cluster has given an answer that the client received since this moment. */
     void sighted(String what, int epoch, long since) {
+        newestSightedEpoch = Math.max(newestSightedEpoch, epoch);
         stage.observations.sightings.add(new Sighting(name(), what, epoch, new Span(since, now())));
     }
 }

@@ -43,6 +43,14 @@ public final class Trace {
 
     /** One line for each entry: virtual seconds, who, what. */
     public List<String> lines() {
-        return lines.stream().map(Line::text).toList();
+        return linesUntil(Long.MAX_VALUE);
+    }
+
+    /** The lines up to this time. */
+    public List<String> linesUntil(long nanos) {
+        return lines.stream()
+                .filter(line -> line.nanos <= nanos)
+                .map(Line::text)
+                .toList();
     }
 }
