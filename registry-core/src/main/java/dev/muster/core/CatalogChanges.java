@@ -76,6 +76,7 @@ final class CatalogChanges {
         InstanceName key = service == null ? requested : service.key(requested.id());
         InstanceRecord current = service == null ? null : service.instance(key.id());
         long lease = LeaseChanges.resolveLease(draft, request.getLease());
+        Locks.checkNoPause(draft, key);
         checkFence(
                 draft,
                 key,

@@ -9,7 +9,7 @@ import dev.muster.internal.v1.Settings;
  *
  * @param clusterId empty before the first command
  * @param epochId the random id of the epoch: the history since the cluster was created or restored
- * @param epochOrdinal the number of the epoch, counted over all restores
+ * @param epochOrdinal the number of the epoch; see {@link EpochPosition}
  * @param settings the settings that {@link Registry#apply} uses
  * @param fingerprint of all other components
  */

@@ -59,6 +59,7 @@ final class Draft {
     private Sessions admittedSessions;
     private @Nullable Sessions searchedSessions;
     private @Nullable Session session;
+    private long nextRevision;
     private long clockMillis;
     private boolean clockJumped;
     private int removals;
@@ -79,6 +80,7 @@ final class Draft {
         this.admittedSessions = base.sessions();
         this.next = base.toBuilder();
         this.settings = base.settings();
+        this.nextRevision = base.revision() + 1;
         this.clockMillis = base.clockMillis();
     }
 
@@ -119,7 +121,7 @@ final class Draft {
      * creates.
      */
     long nextRevision() {
-        return base.revision() + 1;
+        return nextRevision;
     }
 
     /** The session of the command with the changes so far; null if there is none. */
@@ -172,6 +174,7 @@ final class Draft {
         results = base.results();
         next = base.toBuilder();
         settings = base.settings();
+        nextRevision = base.revision() + 1;
         removals = 0;
         events.clear();
     }
@@ -185,8 +188,9 @@ final class Draft {
         }
     }
 
-    void beginEpoch(Genesis genesis) {
-        next.identity(genesis.getClusterId(), genesis.getEpochId(), base.epochOrdinal() + 1, settings);
+    void beginEpoch(Genesis genesis, EpochPosition first) {
+        next.identity(genesis.getClusterId(), genesis.getEpochId(), first.ordinal(), settings);
+        nextRevision = first.revision();
     }
 
     void startTerm(long term, String leader) {

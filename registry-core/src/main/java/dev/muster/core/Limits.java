@@ -11,10 +11,10 @@ import dev.muster.internal.v1.Settings;
  */
 public final class Limits {
     /**
-     * The highest feature level that this version supports. The active level is part of the state. Releases 0.1.0 and 0.2.0
-     * have the levels 1 and 2, so the behaviour at these levels never changes.
+     * The highest feature level that this version supports. The active level is part of the state. Releases 0.1.0 to 0.3.0
+     * have the levels 1 to 3, so the behaviour at these levels never changes.
      */
-    public static final int FEATURE_LEVEL = 3;
+    public static final int FEATURE_LEVEL = 4;
 
     /** Maximum length of a namespace, a service name and an instance id. */
     public static final int MAX_NAME_CHARS = 128;
@@ -169,6 +169,15 @@ public final class Limits {
 
     /** The last millisecond of the year 9999. The first command of a cluster is rejected if its stamp is later. */
     public static final long MAX_CLOCK_MILLIS = 253_402_300_799_999L;
+
+    /**
+     * The shortest time after a restore in which no lock is granted. It exceeds the difference of two clocks that are right within
+     * a second, so a restore begins above every fencing token of an earlier one.
+     */
+    public static final int MIN_LOCK_PAUSE_MILLIS = 3_000;
+
+    /** The default TTL of a lock. */
+    public static final int DEFAULT_LOCK_PAUSE_MILLIS = 15_000;
 
     /** Maximum of the counts in {@link Settings}. Sums of them fit an int. */
     public static final int MAX_SETTING_COUNT = 100_000_000;

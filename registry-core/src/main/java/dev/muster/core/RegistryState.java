@@ -74,7 +74,7 @@ public final class RegistryState {
         return identity.epochId();
     }
 
-    /** The number of the epoch, counted over all restores. */
+    /** The number of the epoch: 1 until the first restore, then see {@link EpochPosition}. */
     public long epochOrdinal() {
         return identity.epochOrdinal();
     }
@@ -89,7 +89,7 @@ public final class RegistryState {
         return featureLevel;
     }
 
-    /** The number of commands that changed something. */
+    /** Rises by one with each command that changes something. A restore can set it; see {@link EpochPosition}. */
     public long revision() {
         return revision;
     }

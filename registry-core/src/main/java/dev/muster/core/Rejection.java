@@ -117,6 +117,14 @@ public final class Rejection extends RuntimeException {
                 registered);
     }
 
+    /** A conflict, because a holder from before the restore may have the lock. Waiting clients try again after it. */
+    static Rejection locksPaused(String lock, int pauseMillis) {
+        return of(
+                Reason.REASON_CONFLICT,
+                "lock " + lock + ": no lock is granted in the first " + (pauseMillis + 999) / 1_000
+                        + " s after a restore of the registry, because an earlier holder may still be at work; wait longer");
+    }
+
     static Rejection revisionConflict(InstanceName key, long expected, long modified, long registered) {
         return withIncarnation(
                 Reason.REASON_CONFLICT,

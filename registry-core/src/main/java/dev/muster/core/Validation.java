@@ -36,7 +36,9 @@ import java.util.Set;
  * validates it again and relies on no other node. Immutable, thus thread-safe.
  */
 public final class Validation {
-    private static final Validation[] BY_LEVEL = {new Validation(1), new Validation(2), new Validation(3)};
+    private static final Validation[] BY_LEVEL = {
+        new Validation(1), new Validation(2), new Validation(3), new Validation(4)
+    };
 
     private final int level;
     private final InstanceValidation instances = new InstanceValidation(this);
@@ -49,8 +51,8 @@ public final class Validation {
     }
 
     /**
-     * Returns the rules of a feature level. The rules of levels 1 and 2 and the messages of their rejections are frozen: nodes
-     * of releases 0.1.0 and 0.2.0 apply the same commands, and all nodes of a cluster compare hashes over the results.
+     * Returns the rules of a feature level. The rules of levels 1 to 3 and the messages of their rejections are frozen: nodes
+     * of releases 0.1.0 to 0.3.0 apply the same commands, and all nodes of a cluster compare hashes over the results.
      *
      * @param featureLevel the active feature level of the cluster; 0 (the cluster is not created yet) counts as 1
      */

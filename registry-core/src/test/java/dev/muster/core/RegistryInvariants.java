@@ -28,6 +28,7 @@ import dev.muster.core.session.Sessions;
 import dev.muster.internal.v1.Settings;
 import dev.muster.v1.AccessRole;
 import dev.muster.v1.Event;
+import dev.muster.v1.EventType;
 import dev.muster.v1.Instance;
 import dev.muster.v1.KeyStatus;
 import dev.muster.v1.Principal;
@@ -161,6 +162,10 @@ public final class RegistryInvariants {
         List<Lease> held = new ArrayList<>();
         for (Lease lease : leases.all()) {
             size++;
+            require(
+                    lease.id() <= state.revision() || lease.id() == Locks.PAUSE_LEASE,
+                    "has no id of a later lease",
+                    lease);
             if (lease.held()) {
                 held.add(lease);
             }
@@ -186,7 +191,8 @@ public final class RegistryInvariants {
         requireEqual(leases.size(), size, "leases");
         requireEqual(leases.heldCount(), held.size(), "held leases");
         require(reversed(leases.held()).equals(reversed(held)), "held leases are indexed", held);
-        require(size <= settings.getMaxLeases(), "leases are bounded", size);
+        int pauses = leases.get(Locks.PAUSE_LEASE) == null ? 0 : 1;
+        require(size - pauses <= settings.getMaxLeases(), "leases are bounded", size);
     }
 
     private List<Long> ended() {
@@ -263,7 +269,11 @@ public final class RegistryInvariants {
         for (EventRecord kept : ring.from(0)) {
             Event event = kept.toEvent();
             requireEqual(event.getSequence(), next++, "event");
-            require(event.getRevision() >= Math.max(1, revision), "revisions of events never fall", event);
+            boolean beginsEpoch = event.getType() == EventType.EVENT_TYPE_RESTORED;
+            require(
+                    event.getRevision() >= Math.max(1, beginsEpoch ? 0 : revision),
+                    "revisions of an epoch never fall",
+                    event);
             require(event.getTimeMillis() >= time, "times of events never fall", event);
             revision = event.getRevision();
             time = event.getTimeMillis();

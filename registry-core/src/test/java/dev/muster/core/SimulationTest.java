@@ -116,11 +116,13 @@ final class SimulationTest {
         RegistryState after = outcome.state();
         RegistryInvariants.check(after);
         Result result = outcome.result();
-        boolean changed = after.revision() != before.revision();
+        boolean changed = !EpochPosition.of(after).equals(EpochPosition.of(before));
         assertThat(changed)
                 .as("every change emits events")
                 .isEqualTo(!outcome.events().isEmpty());
-        assertThat(after.revision() - before.revision()).isBetween(0L, 1L);
+        if (after.clusterId().equals(before.clusterId()) || after.featureLevel() < 4) {
+            assertThat(after.revision() - before.revision()).isBetween(0L, 1L);
+        }
         assertThat(after.clockMillis()).isGreaterThanOrEqualTo(before.clockMillis());
         assertThat(after.chain()).isNotEqualTo(before.chain());
         assertThat(after.stateHash()).isEqualTo(changed ? after.contentHash() : before.stateHash());

@@ -200,7 +200,8 @@ public final class TranscriptLanguage {
                     .setClusterId(option("cluster", "cluster-a"))
                     .setEpochId(Long.parseUnsignedLong(option("epoch", "7"), 16))
                     .setEpochOrdinal(1)
-                    .setFeatureLevel((int) number("level", Limits.FEATURE_LEVEL))
+                    .setFeatureLevel((int)
+                            number("level", state.featureLevel() == 0 ? Limits.FEATURE_LEVEL : state.featureLevel()))
                     .setSettings(settings()));
         }
         return started.build();

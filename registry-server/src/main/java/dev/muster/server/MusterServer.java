@@ -256,7 +256,7 @@ public final class MusterServer implements AutoCloseable {
         }
         LOG.info("restored revision {} of cluster {}; waiting for the new epoch", state.revision(), state.clusterId());
         try {
-            started.awaitRevision(state.revision() + 1).get();
+            started.awaitRevision(1).get();
         } catch (ExecutionException e) {
             throw new IllegalStateException("the epoch did not begin", e);
         }

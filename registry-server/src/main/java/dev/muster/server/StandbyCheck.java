@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server;
 
+import dev.muster.core.EpochPosition;
 import dev.muster.core.RegistryState;
 import dev.muster.server.founding.StandbySite;
 import dev.muster.server.founding.StandbySite.OtherCluster;
@@ -15,7 +16,6 @@ import dev.muster.server.task.EventLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Ends this node if its standby site has taken over: if a node there serves a cluster with the same name in a later epoch.
@@ -32,7 +32,7 @@ final class StandbyCheck {
     private final StandbySite standby;
 
     /** The epoch of the data before the start of the replica. */
-    private final OptionalLong storedOrdinal;
+    private final Optional<EpochPosition> storedPosition;
 
     /**
      * Reads the data folder, so the replica must not run yet. {@code self} is the identity of this node, which has to
@@ -42,7 +42,7 @@ final class StandbyCheck {
         this.folder = folder;
         this.self = self;
         this.standby = standby;
-        this.storedOrdinal = standby.isConfigured() ? StoredEpoch.ordinal(folder) : OptionalLong.empty();
+        this.storedPosition = standby.isConfigured() ? StoredEpoch.position(folder) : Optional.empty();
     }
 
     /**
@@ -51,7 +51,7 @@ final class StandbyCheck {
      * @throws StorageException if the standby site has taken over
      */
     void beforeStart() {
-        problem(standby.otherClusters(START_TIMEOUT).join(), storedOrdinal).ifPresent(problem -> {
+        problem(standby.otherClusters(START_TIMEOUT).join(), storedPosition).ifPresent(problem -> {
             throw new StorageException(Kind.UNUSABLE, problem);
         });
     }
@@ -61,7 +61,7 @@ final class StandbyCheck {
         loop.every(INTERVAL, () -> {
             var unused = standby.otherClusters(INTERVAL)
                     .thenAcceptAsync(
-                            others -> problem(others, ordinal(replica.state()))
+                            others -> problem(others, position(replica.state()))
                                     .ifPresent(problem -> fatal.end(
                                             Fatal.Cause.REPLACED, problem, new IllegalStateException(problem))),
                             loop);
@@ -69,22 +69,22 @@ final class StandbyCheck {
     }
 
     /** A replica without a snapshot has no state of its cluster until there is a leader. */
-    private OptionalLong ordinal(RegistryState state) {
-        return state.clusterId().equals(self.clusterId()) ? OptionalLong.of(state.epochOrdinal()) : storedOrdinal;
+    private Optional<EpochPosition> position(RegistryState state) {
+        return state.clusterId().equals(self.clusterId()) ? Optional.of(EpochPosition.of(state)) : storedPosition;
     }
 
-    private Optional<String> problem(List<OtherCluster> others, OptionalLong own) {
-        return own.isEmpty()
-                ? Optional.empty()
-                : others.stream()
-                        .filter(other -> other.epochOrdinal() > own.getAsLong())
-                        .findFirst()
-                        .map(other -> describe(other, own.getAsLong()));
+    private Optional<String> problem(List<OtherCluster> others, Optional<EpochPosition> own) {
+        return own.flatMap(position -> others.stream()
+                .filter(other -> other.position().isOfLaterEpochThan(position))
+                .findFirst()
+                .map(other -> describe(other, position.ordinal())));
     }
 
     private String describe(OtherCluster other, long own) {
+        long ordinal = other.position().ordinal();
         return "the standby site has taken over cluster " + self.clusterName() + ": node " + other.node() + " at "
-                + other.address() + " serves it in epoch " + other.epochOrdinal() + ", and the data of node "
-                + self.node() + " is from epoch " + own + "; " + folder.successionInstructions();
+                + other.address() + " serves it in epoch " + ordinal + ", and the data of node "
+                + self.node() + " is from " + (ordinal == own ? "an earlier restore of that day" : "epoch " + own)
+                + "; " + folder.successionInstructions();
     }
 }

@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.core.Limits;
+import dev.muster.core.Registry;
+import dev.muster.core.RegistryState;
+import dev.muster.core.snapshot.SnapshotCodec;
+import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.internal.v1.IdentifyResponse;
 import dev.muster.internal.v1.JoinRequest;
+import dev.muster.internal.v1.Stamp;
+import dev.muster.internal.v1.TermStarted;
 import dev.muster.server.config.ExitCode;
 import dev.muster.server.founding.PeerDiscovery;
 import dev.muster.server.founding.StandbySite;
@@ -21,8 +27,12 @@ import dev.muster.server.storage.StorageException;
 import dev.muster.server.task.FakeEventLoop;
 import dev.muster.v1.Header;
 import dev.muster.v1.StatusResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -40,6 +50,8 @@ final class StandbyCheckTest {
     private DataFolder folder;
     /** The epoch that the standby site serves; 0 while it does not answer. */
     private long standbyEpoch;
+
+    private long standbyRevision;
 
     @BeforeEach
     void open() {
@@ -107,6 +119,31 @@ final class StandbyCheckTest {
         }
     }
 
+    @Test
+    void ofTwoRestoresOfOneDayTheEarlierOneEnds() throws IOException {
+        long noon = Instant.parse("2026-03-01T12:00:00Z").toEpochMilli();
+        RegistryState backup = startTerm(RegistryState.empty(), "lost", noon - 1);
+        RegistryState own = startTerm(backup, "first", noon);
+        try (OutputStream out = Files.newOutputStream(folder.snapshotFolder().resolve("snapshot.1_1"))) {
+            SnapshotCodec.write(own, new SnapshotCodec.Position("registry", 1, 1), out);
+        }
+        standbyEpoch = own.epochOrdinal();
+        standbyRevision = own.revision() - 1_000;
+        check().beforeStart();
+
+        standbyRevision = startTerm(backup, "second", noon + 5_000).revision();
+
+        assertThatThrownBy(() -> check().beforeStart()).hasMessageContaining("is from an earlier restore of that day");
+    }
+
+    private static RegistryState startTerm(RegistryState state, String clusterId, long timeMillis) {
+        Command started = Command.newBuilder()
+                .setStamp(Stamp.newBuilder().setTerm(1).setTimeMillis(timeMillis))
+                .setTermStarted(TermStarted.newBuilder().setNode("n1").setGenesis(genesis(clusterId)))
+                .build();
+        return Registry.apply(state, started).state();
+    }
+
     private static Genesis genesis(String clusterId) {
         return Genesis.newBuilder()
                 .setClusterId(clusterId)
@@ -144,7 +181,9 @@ final class StandbyCheckTest {
                 : CompletableFuture.completedFuture(StatusResponse.newBuilder()
                         .setNode("b1")
                         .setClusterId("second")
-                        .setHeader(Header.newBuilder().setEpochOrdinal(standbyEpoch))
+                        .setHeader(Header.newBuilder()
+                                .setEpochOrdinal(standbyEpoch)
+                                .setRevision(standbyRevision))
                         .build());
     }
 }

@@ -111,7 +111,7 @@ final class RestoreTest {
                 assertThat(List.of(
                                 firstStatus.position().epochOrdinal(),
                                 secondStatus.position().epochOrdinal()))
-                        .containsOnly(2L);
+                        .allMatch(ordinal -> ordinal > before.position().epochOrdinal());
                 assertUserRecovers(view, kept, late, keptBefore, firstStatus);
                 assertInstanceOfClosedClientExpires(second);
                 for (TestCluster restored : List.of(first, second)) {
@@ -186,7 +186,8 @@ final class RestoreTest {
     private static void assertRestoreIsInTheEventLog(TestCluster restored) {
         assertThat(restored.client().events().list(EventQuery.all().types(EventType.RESTORED)))
                 .singleElement()
-                .satisfies(event -> assertThat(event.cause()).startsWith("epoch 2 begins with revision "));
+                .satisfies(event ->
+                        assertThat(event.cause()).matches("epoch \\d+ begins with revision \\d+ of epoch 1 .*"));
     }
 
     private void assertNarrowKeyspacesAreClosedUntilResumed(TestCluster restored) {

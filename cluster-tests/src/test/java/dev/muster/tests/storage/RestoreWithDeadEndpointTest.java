@@ -80,7 +80,7 @@ final class RestoreWithDeadEndpointTest {
             cluster.destroy();
             cluster.restore(backup);
 
-            awaitListed(2, view, held);
+            awaitListed(cluster, view, held);
             assertThat(client.keyspace("invoice").next()).isNotEqualTo(number);
             assertThat(lockOnce(client)).isGreaterThan(fencingToken);
 
@@ -89,14 +89,15 @@ final class RestoreWithDeadEndpointTest {
             cluster.destroy();
             cluster.restore(later);
 
-            awaitListed(3, view, held);
+            awaitListed(cluster, view, held);
         }
     }
 
-    private void awaitListed(long epoch, ServiceView view, Registration held) {
-        await("both are listed in epoch " + epoch)
+    private void awaitListed(TestCluster cluster, ServiceView view, Registration held) {
+        long epoch = cluster.node(1).status().position().epochId();
+        await("both are listed in the new epoch")
                 .atMost(TIMEOUT)
-                .until(() -> view.current().orElseThrow().position().epochOrdinal() == epoch
+                .until(() -> view.current().orElseThrow().position().epochId() == epoch
                         && ids(view).equals(List.of("held", "kept"))
                         && held.state() == State.REGISTERED
                         && note().isEmpty());
@@ -111,7 +112,8 @@ final class RestoreWithDeadEndpointTest {
     }
 
     private static long lockOnce(MusterClient client) {
-        try (MusterLock lock = client.lockAsync(LockRequest.of("billing")).join()) {
+        try (MusterLock lock =
+                client.lockAsync(LockRequest.of("billing").maxWait(TIMEOUT)).join()) {
             return lock.token();
         }
     }

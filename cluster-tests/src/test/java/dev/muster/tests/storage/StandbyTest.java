@@ -94,7 +94,7 @@ final class StandbyTest {
                 assertStartedNodesEndAtTheNextCheck(first.nodes(), second);
                 assertStartedNodesEndAtTheNextCheck(List.of(first.node(1)), second);
                 assertThat(second.awaitLeader().status().position().epochOrdinal())
-                        .isEqualTo(2);
+                        .isGreaterThan(1);
             }
         }
     }

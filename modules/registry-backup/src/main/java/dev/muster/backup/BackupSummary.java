@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param clusterId the cluster that was backed up
  * @param epochId the id of its epoch
- * @param epochOrdinal the number of the epoch, counted over all restores
+ * @param epochOrdinal the number of the epoch, 1 until the first restore
  * @param revision the revision of the state
  * @param time the registry's clock at that revision
  * @param term the term of the last included log entry

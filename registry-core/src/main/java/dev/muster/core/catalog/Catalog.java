@@ -207,13 +207,13 @@ public final class Catalog {
         return with(before, before.with(budget), byLease, removals, instanceCount, instanceSum, tombstoneSum);
     }
 
-    /** Sets the revision of an existing service. For reading a snapshot. */
+    /** Sets the revision of an existing service. For reading a snapshot, and for a restore. */
     public Catalog withServiceRevision(ServiceName name, long revision) {
         ServiceEntry before = serviceOrEmpty(name);
         return with(before, before.withRevision(revision), byLease, removals, instanceCount, instanceSum, tombstoneSum);
     }
 
-    /** Sets the compacted revision. For reading a snapshot. */
+    /** Sets the compacted revision. For reading a snapshot, and for a restore. */
     public Catalog withCompactedRevision(long revision) {
         return new Catalog(services, byLease, removals, instanceCount, revision, serviceSum, instanceSum, tombstoneSum);
     }

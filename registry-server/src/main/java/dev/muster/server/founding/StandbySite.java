@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.founding;
 
+import dev.muster.core.EpochPosition;
 import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.server.storage.Identity;
 import dev.muster.v1.StatusResponse;
@@ -13,7 +14,7 @@ import java.util.function.Function;
 
 /**
  * The nodes that take over the cluster when the site of this node is lost. They found another cluster from a backup, with
- * the same name and the next epoch. Only this node asks; the standby site cannot reach into this one. Thread-safe; no
+ * the same name and a later epoch. Only this node asks; the standby site cannot reach into this one. Thread-safe; no
  * method blocks.
  */
 public final class StandbySite {
@@ -22,9 +23,9 @@ public final class StandbySite {
      *
      * @param node the name of that node
      * @param address the address of its client port
-     * @param epochOrdinal the number of the cluster's epoch, counted over all restores
+     * @param position the epoch and the revision of that node
      */
-    public record OtherCluster(String node, String address, long epochOrdinal) {}
+    public record OtherCluster(String node, String address, EpochPosition position) {}
 
     private final Identity self;
     private final List<String> addresses;
@@ -73,11 +74,15 @@ public final class StandbySite {
     /** The status contains the epoch, but not the name of the cluster, so a second question follows. */
     private CompletableFuture<Optional<OtherCluster>> otherCluster(String address) {
         return status.apply(address)
-                .thenCompose(answer -> answer.getClusterId().isEmpty()
-                                || answer.getClusterId().equals(self.clusterId())
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : confirm(new OtherCluster(
-                                answer.getNode(), address, answer.getHeader().getEpochOrdinal())));
+                .thenCompose(answer ->
+                        answer.getClusterId().isEmpty() || answer.getClusterId().equals(self.clusterId())
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : confirm(new OtherCluster(
+                                        answer.getNode(),
+                                        address,
+                                        new EpochPosition(
+                                                answer.getHeader().getEpochOrdinal(),
+                                                answer.getHeader().getRevision()))));
     }
 
     private CompletableFuture<Optional<OtherCluster>> confirm(OtherCluster other) {

@@ -146,7 +146,7 @@ public final class RaftReplica implements Replica {
                 UUID.nameUUIDFromBytes((config.clusterId() + "/" + GROUP).getBytes(StandardCharsets.UTF_8)));
         this.stateMachine = new RegistryStateMachine(
                 config.clusterId(), GROUP, snapshots, stored, fatal, metrics, new StateMachineListener());
-        this.revisionWaiters = new ProgressWaiters(() -> state().revision());
+        this.revisionWaiters = new ProgressWaiters(() -> ownRevision(state()));
         this.indexWaiters = new ProgressWaiters(() -> located().index());
         this.tasks = new BackgroundTasks(fatal);
         this.leadership = new LeadershipTracker(
@@ -367,6 +367,11 @@ public final class RaftReplica implements Replica {
         return revisionWaiters.await(revision);
     }
 
+    /** Until a restored cluster begins its epoch, the state has a revision of another history, which may be the higher one. */
+    private long ownRevision(RegistryState state) {
+        return state.clusterId().equals(config.clusterId()) ? state.revision() : 0;
+    }
+
     @Override
     public void addListener(ReplicaListener listener) {
         listeners.add(listener);
@@ -390,7 +395,7 @@ public final class RaftReplica implements Replica {
 
         @Override
         public void onStateApplied(RegistryState state) {
-            revisionWaiters.onProgress(state.revision());
+            revisionWaiters.onProgress(ownRevision(state));
             listeners.onApplied(state);
         }
 

@@ -3,6 +3,7 @@ package dev.muster.server.founding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.core.EpochPosition;
 import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.internal.v1.IdentifyResponse;
 import dev.muster.internal.v1.JoinRequest;
@@ -30,7 +31,7 @@ final class StandbySiteTest {
         status.put("refused:1", CompletableFuture.failedFuture(new IllegalStateException("connection refused")));
         answers("b1:1", "new", "orders", true);
 
-        assertThat(find()).containsExactly(new OtherCluster("b1", "b1:1", 2));
+        assertThat(find()).containsExactly(new OtherCluster("b1", "b1:1", new EpochPosition(2, 0)));
     }
 
     @Test

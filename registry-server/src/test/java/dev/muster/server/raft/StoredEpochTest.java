@@ -3,6 +3,7 @@ package dev.muster.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.core.EpochPosition;
 import dev.muster.core.Limits;
 import dev.muster.core.Registry;
 import dev.muster.core.RegistryState;
@@ -43,28 +44,28 @@ final class StoredEpochTest {
     @Test
     void memberWithoutASnapshotIsInTheFirstEpochAndAJoiningNodeDoesNotKnow() {
         folder.updateIdentity("c", Phase.JOINING, List.of());
-        assertThat(StoredEpoch.ordinal(folder)).isEmpty();
+        assertThat(StoredEpoch.position(folder).map(EpochPosition::ordinal)).isEmpty();
 
         folder.updateIdentity("c", Phase.MEMBER, List.of());
-        assertThat(StoredEpoch.ordinal(folder)).hasValue(1);
+        assertThat(StoredEpoch.position(folder).map(EpochPosition::ordinal)).hasValue(1L);
     }
 
     @Test
     void snapshotOfTheClusterHasItsEpoch() throws IOException {
         folder.updateIdentity("c", Phase.MEMBER, List.of());
         write(folder.snapshotFolder().resolve("snapshot.1_1"), "c", 4);
-        assertThat(StoredEpoch.ordinal(folder)).hasValue(4);
+        assertThat(StoredEpoch.position(folder).map(EpochPosition::ordinal)).hasValue(4L);
     }
 
     @Test
     void restoredClusterIsOneEpochAfterItsBackup() throws IOException {
         folder.updateIdentity("new", Phase.MEMBER, List.of());
         write(folder.backupFile(), "old", 4);
-        assertThat(StoredEpoch.ordinal(folder)).hasValue(5);
+        assertThat(StoredEpoch.position(folder).map(EpochPosition::ordinal)).hasValue(5L);
 
         RestoreBootstrap.installBackup(folder);
         assertThat(folder.backupFile()).doesNotExist();
-        assertThat(StoredEpoch.ordinal(folder)).hasValue(5);
+        assertThat(StoredEpoch.position(folder).map(EpochPosition::ordinal)).hasValue(5L);
     }
 
     private static void write(Path file, String cluster, long epochOrdinal) throws IOException {

@@ -3,6 +3,8 @@ package dev.muster.bridge.consul;
 
 import com.google.gson.JsonObject;
 import dev.muster.bridge.View;
+import dev.muster.core.EpochPosition;
+import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
@@ -65,8 +67,8 @@ enum ConsulLists {
     /** A list of this size has about 50 MB. */
     private static final int MAX_INSTANCES = 50_000;
     /**
-     * Each restore of a backup lowers the revisions, and some clients do not notice it if an index falls. So it also contains the
-     * number of restores. JavaScript reads numbers up to 2^53 exactly.
+     * A restore of a backup can lower the revisions, and some clients do not notice it if an index falls. So it also contains the
+     * ordinal of the epoch. JavaScript reads numbers up to 2^53 exactly.
      */
     private static final long EPOCH_STEP = 1_000_000_000_000L;
 
@@ -82,7 +84,10 @@ enum ConsulLists {
                 yield service == null ? 0 : service.revision();
             }
         };
-        return Math.max(LOWEST_INDEX, (view.state().epochOrdinal() - 1) * EPOCH_STEP + newest);
+        RegistryState state = view.state();
+        // An earlier restore of the same day may have had a service that this epoch does not know.
+        long revision = newest == 0 && EpochPosition.of(state).isFromClock() ? state.compactedRevision() : newest;
+        return Math.max(LOWEST_INDEX, (state.epochOrdinal() - 1) * EPOCH_STEP + revision);
     }
 
     private static List<ServiceEntry> services(View view, ConsulQuery query, String name) {

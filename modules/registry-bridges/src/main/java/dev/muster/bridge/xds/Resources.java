@@ -37,13 +37,13 @@ final class Resources {
         Shared(ServiceName service, RegistryState state) {
             ServiceEntry entry = state.catalog().service(service);
             this.service = service;
-            this.epoch = state.epochOrdinal();
+            this.epoch = state.epochId();
             this.revision = revision(entry);
             this.endpoints = Assignment.endpoints(entry);
         }
 
         boolean isCurrent(RegistryState state) {
-            return epoch == state.epochOrdinal()
+            return epoch == state.epochId()
                     && revision == revision(state.catalog().service(service));
         }
 

@@ -2,6 +2,7 @@
 package dev.muster.server.rpc.service;
 
 import dev.muster.core.Limits;
+import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.ServiceEntry;
@@ -71,7 +72,9 @@ public final class ServicePages {
 
     /** Whether clients use the service as a lock. */
     private static boolean isLock(ServiceEntry service) {
-        return service.namespace().equals("locks") && service.size() == 1 && service.instance("holder") != null;
+        return service.namespace().equals(Locks.NAMESPACE)
+                && service.size() == 1
+                && service.instance(Locks.HOLDER) != null;
     }
 
     private static ServiceSummary summary(RegistryState state, ServiceEntry service) {

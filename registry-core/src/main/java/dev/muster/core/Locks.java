@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core;
+
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.lease.Lease;
+import dev.muster.core.name.InstanceName;
+import dev.muster.v1.EventType;
+
+/**
+ * What a restore does to locks from feature level 4 on. A lock is the instance {@code holder} of a service in the namespace
+ * {@code locks}.
+ *
+ * <p>A backup does not know who holds a lock now. So its locks end, and none is granted until the holders had time to notice the
+ * restore. This pause is a lease that nobody renews. The leader measures it like any other: on its monotonic clock, and in full
+ * again in each term. Stateless.
+ */
+public final class Locks {
+    public static final String NAMESPACE = "locks";
+    public static final String HOLDER = "holder";
+
+    /** The id of the lease that represents the pause. No revision is that high. */
+    static final long PAUSE_LEASE = 1L << 48;
+
+    /** No principal can have this name, so no caller can revoke the lease or register under it. */
+    private static final String PAUSE_OWNER = "(restore)";
+
+    private Locks() {}
+
+    /** Removes all locks. Returns their number. */
+    static int endAll(Draft draft) {
+        int locks = 0;
+        for (ServiceEntry service : draft.catalog.servicesAfter(NAMESPACE, "")) {
+            if (!service.namespace().equals(NAMESPACE)) {
+                break;
+            }
+            InstanceRecord holder = service.instance(HOLDER);
+            if (holder != null) {
+                draft.catalog = draft.catalog.without(holder.key(), draft.nextRevision());
+                locks++;
+            }
+        }
+        return locks;
+    }
+
+    /** Begins the pause. 0 stands for the default length. */
+    static void pause(Draft draft, int millis) {
+        int length = millis == 0 ? Limits.DEFAULT_LOCK_PAUSE_MILLIS : millis;
+        draft.leases = draft.leases.with(new Lease(PAUSE_LEASE, length, 0, 0, PAUSE_OWNER));
+        draft.emit(
+                        EventType.EVENT_TYPE_LEASE_GRANTED,
+                        "granted for " + length + " ms by the restore; no lock is granted until it expires")
+                .setLease(PAUSE_LEASE);
+    }
+
+    /** Rejects the registration of a lock during the pause. */
+    static void checkNoPause(Draft draft, InstanceName key) {
+        if (key.service().namespace().equals(NAMESPACE) && key.id().equals(HOLDER)) {
+            Lease pause = draft.leases.get(PAUSE_LEASE);
+            if (pause != null) {
+                throw Rejection.locksPaused(key.service().service(), pause.ttlMillis());
+            }
+        }
+    }
+}
