@@ -79,7 +79,8 @@ public final class FakeNode implements AutoCloseable {
             request -> GrantLeaseResponse.getDefaultInstance();
     public volatile Function<KeepAliveRequest, KeepAliveResponse> keepAlive =
             request -> KeepAliveResponse.getDefaultInstance();
-    public final BlockingQueue<Long> revokedLeases = new LinkedBlockingQueue<>();
+    public volatile Function<RevokeLeaseRequest, RevokeLeaseResponse> revokeLease =
+            request -> RevokeLeaseResponse.getDefaultInstance();
     public volatile Function<StatusRequest, StatusResponse> status = request -> StatusResponse.getDefaultInstance();
     public volatile Function<MembersRequest, MembersResponse> members = request -> MembersResponse.getDefaultInstance();
 
@@ -260,8 +261,7 @@ public final class FakeNode implements AutoCloseable {
 
         @Override
         public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> out) {
-            revokedLeases.add(request.getLease());
-            answer(revoked -> RevokeLeaseResponse.getDefaultInstance(), request, out);
+            answer(revokeLease, request, out);
         }
     }
 

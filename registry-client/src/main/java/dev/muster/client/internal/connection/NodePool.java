@@ -174,6 +174,13 @@ public final class NodePool {
         }
     }
 
+    /** Selects this node for reads and views, because it has answered before the selected one. */
+    void preferForReads(String address) {
+        if (addresses.contains(address)) {
+            readNode = address;
+        }
+    }
+
     /** Adds a member that has answered at this address. */
     void add(String address) {
         avoidedUntil.remove(address);

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +40,17 @@ public final class UnaryCalls {
     private final Duration timeout;
     private final RandomGenerator random;
 
-    /** This field and the one below are confined to the event loop. */
+    /** This field and those below are confined to the event loop. */
     private final Set<Call<?, ?>> activeCalls = new LinkedHashSet<>();
 
+    private final Set<CompletableFuture<?>> races = new LinkedHashSet<>();
     private boolean closed;
+
+    /** The node of one attempt of a {@link #race}. */
+    public interface Node {
+        /** Calls the node once. The result completes on the event loop. */
+        <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request);
+    }
 
     public UnaryCalls(EventLoop loop, NodePool nodePool, Duration timeout, RandomGenerator random) {
         this.loop = loop;
@@ -82,15 +90,38 @@ public final class UnaryCalls {
         return start(new Call<>(method, request, false, address, loop.nanoTime() + timeout.toNanos()));
     }
 
-    /** Makes the next call use another node, because the last answer came from another cluster. Called on the event loop. */
-    public void changeNode() {
-        nodePool.requestRefused(nodePool.readAddress());
+    /**
+     * Runs an operation that is safe to repeat, at several nodes if the first one is slow; see {@link Race}. An operation that
+     * fails with {@code WRONG_CLUSTER} continues at the next node. At the deadline the result fails with {@code UNAVAILABLE},
+     * whatever the attempts have changed. Called on the event loop, where the operation runs and the result completes.
+     */
+    public <R> CompletableFuture<R> race(long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
+        if (closed) {
+            return CompletableFuture.failedFuture(ErrorMapper.clientClosed());
+        }
+        CompletableFuture<R> result = new CompletableFuture<>();
+        races.add(result);
+        Futures.whenDone(result, (value, failure) -> races.remove(result));
+        new Race<>(loop, nodePool, this, backoff(), operation, deadlineNanos, result).start();
+        return result;
+    }
+
+    /** One call of a race. It is repeated only if the node limits the rate of requests. */
+    <Q, R> CompletableFuture<R> step(String address, MethodDescriptor<Q, R> method, Q request, Duration limit) {
+        Call<Q, R> call = new Call<>(method, request, true, address, loop.nanoTime() + limit.toNanos());
+        call.waitsForRateLimit = true;
+        return start(call);
+    }
+
+    private Backoff backoff() {
+        return new Backoff(random, () -> nodePool.addresses().size());
     }
 
     /** Fails all unanswered calls. Called on the event loop. */
     public void close() {
         closed = true;
         List.copyOf(activeCalls).forEach(Call::cancel);
+        List.copyOf(races).forEach(race -> race.completeExceptionally(ErrorMapper.clientClosed()));
     }
 
     private <Q, R> CompletableFuture<R> start(Call<Q, R> call) {
@@ -106,8 +137,8 @@ public final class UnaryCalls {
         private final @Nullable String fixedAddress;
         private final CompletableFuture<R> answer = new CompletableFuture<>();
         private final long deadline;
-        private final Backoff backoff =
-                new Backoff(random, () -> nodePool.addresses().size());
+        private final Backoff backoff = backoff();
+        private boolean waitsForRateLimit;
         private int tooOldAnswers;
         /** The node of the current attempt. The next one begins after the end of this one. */
         private String address = "";
@@ -191,7 +222,9 @@ public final class UnaryCalls {
                 nodePool.connectionFailed(address, failure);
             }
             Duration pause = pause(failure);
-            boolean retry = fixedAddress == null && isRetryable(failure);
+            boolean retry = fixedAddress == null
+                    ? isRetryable(failure)
+                    : waitsForRateLimit && failure.error().getRetryAfterMillis() > 0;
             // A write that runs into its deadline has an unknown outcome, while the fate is certain now.
             Duration needed = read ? pause : pause.plus(MIN_ATTEMPT_TIMEOUT);
             if (retry && deadline - loop.nanoTime() > needed.toNanos()) {

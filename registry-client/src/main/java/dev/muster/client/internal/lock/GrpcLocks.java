@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,12 +35,19 @@ import java.util.stream.Stream;
 public final class GrpcLocks {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
+    /** Limits the calls that wait at a silent node. */
+    private static final Duration LONGEST_RACE = Duration.ofSeconds(10);
+
     private final Dependencies client;
     private final String clientName;
     private final Function<String, LiveView> views;
-    private final Set<LockAttempt> attempts = Collections.synchronizedSet(new LinkedHashSet<>());
-    private final Set<HeldLock> held = Collections.synchronizedSet(new LinkedHashSet<>());
+
     private final Set<LockElection> elections = Collections.synchronizedSet(new LinkedHashSet<>());
+
+    /** This field and those below are confined to the event loop. */
+    private final Set<LockAttempt> attempts = new LinkedHashSet<>();
+
+    private final Set<HeldLock> held = new LinkedHashSet<>();
 
     /** What locks need of their client. */
     public record Dependencies(
@@ -48,7 +56,12 @@ public final class GrpcLocks {
             BlockingCalls blocking,
             Executor callbacks,
             RandomGenerator random,
-            Duration requestTimeout) {}
+            Duration requestTimeout) {
+        /** Returns the deadline for the next race of an operation that can be repeated until {@code limit}. */
+        long raceEnd(long limit) {
+            return Math.min(limit, loop.nanoTime() + LONGEST_RACE.toNanos());
+        }
+    }
 
     /** {@code views} opens a view of the service that represents a lock. */
     public GrpcLocks(Dependencies client, String clientName, Function<String, LiveView> views) {
@@ -63,12 +76,18 @@ public final class GrpcLocks {
 
     /** Cancelling the result ends the attempt. */
     public CompletableFuture<MusterLock> lockAsync(LockRequest request) {
-        Objects.requireNonNull(request, "request");
+        return attempt(Objects.requireNonNull(request, "request")).result();
+    }
+
+    private LockAttempt attempt(LockRequest request) {
         LockAttempt attempt = new LockAttempt(request, holder(request), client, views.apply(request.name()), held);
-        attempts.add(attempt);
-        CompletableFuture<MusterLock> result = attempt.start();
-        Futures.whenDone(result, (lock, failure) -> attempts.remove(attempt));
-        return result;
+        client.loop().execute(() -> {
+            attempts.add(attempt);
+            Futures.whenDone(
+                    attempt.result(), (lock, failure) -> client.loop().execute(() -> attempts.remove(attempt)));
+            attempt.start();
+        });
+        return attempt;
     }
 
     public Election elect(String name, Candidate candidate) {
@@ -83,12 +102,13 @@ public final class GrpcLocks {
      * the event loop.
      */
     public CompletableFuture<Void> closeAsync() {
+        List<CompletableFuture<Void>> ends = new ArrayList<>();
         List.copyOf(elections).forEach(LockElection::end);
-        List.copyOf(attempts).forEach(attempt -> attempt.fail(ErrorMapper.clientClosed()));
-        return CompletableFuture.allOf(List.copyOf(held).stream()
-                .filter(lock -> !lock.isKept())
-                .map(HeldLock::closeAsync)
-                .toArray(CompletableFuture[]::new));
+        List.copyOf(held).forEach(lock -> ends.add(lock.clientClosing()));
+        for (LockAttempt attempt : List.copyOf(attempts)) {
+            attempt.result().completeExceptionally(ErrorMapper.clientClosed());
+        }
+        return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
     }
 
     private ServiceInstance holder(LockRequest request) {

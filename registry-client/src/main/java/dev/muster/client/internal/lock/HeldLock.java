@@ -5,17 +5,14 @@ import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.MusterLock;
-import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.Subscription;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.Listeners;
 import dev.muster.client.internal.view.LiveView;
-import dev.muster.v1.KeepAliveRequest;
-import dev.muster.v1.KeepAliveResponse;
-import dev.muster.v1.LeasesGrpc;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,19 +22,21 @@ import org.slf4j.LoggerFactory;
 /**
  * A lock with a lease of its own. The registry releases the lock one ttl after it has received the last renewal. This class counts
  * it as lost two thirds of the ttl after that renewal was <em>sent</em>, on the monotonic clock, so it is lost here before it
- * is free there. The holder has the last third to end its work, so a lock that is lost in this way is not released.
+ * is free there. The holder has the last third to end its work, so a lock that is lost in this way is not released before.
  *
- * <p>{@link #keepFor} moves the lock to a lease that nobody renews. The methods of {@link MusterLock} are thread-safe, the rest is
- * confined to the event loop.
+ * <p>{@link #keepFor} moves the lock to a lease that nobody renews. The public methods are thread-safe, the rest is confined to the
+ * event loop.
  */
 public final class HeldLock implements MusterLock {
+    static final String RESTORED = "the registry was restored from a backup";
+
     private static final Logger LOG = LoggerFactory.getLogger(HeldLock.class);
 
-    /** Renewals in one ttl. At least four can fail before the lock is lost. */
+    /** Renewals in one ttl. */
     private static final int RENEWALS = 6;
 
-    /** The shortest pause before the next change of the lease of a kept lock. */
-    private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
+    /** The pause before a renewal or a change of the lease is repeated. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /** The clocks of two hosts differ by less than this part of the time that they measure. */
     private static final int CLOCK_DRIFT = 1_000;
@@ -63,23 +62,25 @@ public final class HeldLock implements MusterLock {
     private boolean ending;
 
     /** The time of the loop's clock until which the lock is kept; null while it is renewed instead. */
-    private volatile @Nullable Long keptUntil;
+    private @Nullable Long keptUntil;
 
-    /** Whether the lease is left to expire, and not revoked. */
-    private boolean abandoned;
+    /** Completes when all changes of the lease have ended that were asked for. */
+    private CompletableFuture<Void> moves = CompletableFuture.completedFuture(null);
+
+    private EventLoop.Timer expiry = () -> {};
+    private EventLoop.Timer nextRenewal = () -> {};
+    private EventLoop.Timer nextMove = () -> {};
 
     /**
-     * Creates a lock that the registry has granted.
+     * Creates a lock, which {@link #start} begins to hold.
      *
      * @param ttl the ttl of the lease
-     * @param sentNanos when the request for the lease was sent
      * @param view shows the holder of the lock; this object closes it
      * @param onEnd called once when the lock is lost or released
      */
     HeldLock(
             String name,
             Duration ttl,
-            long sentNanos,
             LockRegistration registration,
             GrpcLocks.Dependencies client,
             LiveView view,
@@ -92,12 +93,12 @@ public final class HeldLock implements MusterLock {
         this.view = view;
         this.lossListeners = new Listeners<>(loop, client.callbacks());
         this.onEnd = onEnd;
-        this.heldUntil = heldUntil(sentNanos);
+        this.heldUntil = heldUntil(registration.grantedNanos());
     }
 
     /** Begins to renew the lease and to follow the holder. */
     void start() {
-        loop.schedule(renewalInterval(), this::renew);
+        renewAfter(registration.grantedNanos());
         checkTime();
         var unused = view.onChange(list -> loop.execute(() -> checkHolder(list)));
     }
@@ -109,7 +110,12 @@ public final class HeldLock implements MusterLock {
 
     @Override
     public long token() {
-        return token(registration.epochOrdinal(), registration.incarnation());
+        return token(registration.epoch().getEpochOrdinal(), registration.incarnation());
+    }
+
+    /** Incarnations rise within an epoch, and each restore begins a higher epoch. */
+    static long token(long epochOrdinal, long incarnation) {
+        return (epochOrdinal << 48) + incarnation;
     }
 
     @Override
@@ -127,6 +133,44 @@ public final class HeldLock implements MusterLock {
         return lossListeners.add(lock -> listener.run(), () -> lost ? this : null);
     }
 
+    // ---- renewing ---------------------------------------------------------------------------------------------------
+
+    private long heldUntil(long sentNanos) {
+        return sentNanos + ttl.toNanos() / 3 * 2;
+    }
+
+    private void renewAfter(long sentNanos) {
+        long due = sentNanos + ttl.toNanos() / RENEWALS;
+        nextRenewal = loop.schedule(Duration.ofNanos(Math.max(0, due - loop.nanoTime())), this::renew);
+    }
+
+    private void renew() {
+        if (!isHeld()) {
+            checkTime();
+        } else if (keptUntil == null) {
+            // If the lock is kept in the meantime, this lease ends.
+            Futures.whenDone(
+                    registration.renew(client.raceEnd(heldUntil)),
+                    (sent, failure) -> renewed(sent, keptUntil == null ? failure : null));
+        }
+    }
+
+    private void renewed(@Nullable Long sentNanos, @Nullable Throwable failure) {
+        loseIfTold(failure);
+        if (!isHeld()) {
+            checkTime();
+        } else if (sentNanos == null) {
+            nextRenewal = loop.schedule(PAUSE, this::renew);
+        } else {
+            if (keptUntil == null) {
+                heldUntil = heldUntil(sentNanos);
+            }
+            renewAfter(sentNanos);
+        }
+    }
+
+    // ---- keeping ----------------------------------------------------------------------------------------------------
+
     @Override
     public void keepFor(Duration time) {
         client.blocking().await(keepForAsync(time));
@@ -137,50 +181,78 @@ public final class HeldLock implements MusterLock {
         if (time.isZero() || time.isNegative()) {
             throw new IllegalArgumentException("time: " + time + " (expected: more than 0)");
         }
-        CompletableFuture<HeldLock> kept = new CompletableFuture<>();
+        CompletableFuture<Void> kept = new CompletableFuture<>();
         long end = loop.nanoTime() + LockAttempt.limited(time).toNanos();
-        loop.execute(() -> {
-            keptUntil = end;
-            keep(end, kept);
-        });
+        loop.execute(() -> keep(end, kept));
         return kept;
     }
 
-    /** Whether the lock outlives its client. */
-    boolean isKept() {
-        return keptUntil != null;
-    }
-
     /** Continues to hold the lock until {@code end}, or for as long as a lease can last. */
-    private void keep(long end, CompletableFuture<HeldLock> kept) {
+    private void keep(long end, CompletableFuture<Void> kept) {
         if (!isHeld()) {
             kept.completeExceptionally(notHeld());
             return;
         }
+        keptUntil = end;
+        // Until the registry confirms the move, the lock may be under either lease.
+        heldUntil = Math.min(heldUntil, end);
+        checkTime();
+        moves = moves.thenCompose(nothing -> move().handle((moved, failure) -> {
+            answer(end, kept, failure == null ? null : Futures.unwrap(failure));
+            return null;
+        }));
+    }
+
+    /** Moves the lock to a lease for the time of the last call. */
+    private CompletableFuture<?> move() {
+        if (!isHeld()) {
+            return CompletableFuture.failedFuture(notHeld());
+        }
+        long end = Objects.requireNonNull(keptUntil);
         long sent = loop.nanoTime();
         Duration remaining = Duration.ofNanos(end - sent);
-        long leaseEnd = Math.min(end, sent + LONGEST_LEASE.toNanos());
-        // Until the registry confirms the move, the lock may be under either lease.
-        heldUntil = Math.min(heldUntil, leaseEnd);
-        Futures.whenDone(
-                registration.moveToLease(remaining.plus(remaining.dividedBy(CLOCK_DRIFT))),
-                (moved, failure) -> loop.execute(() -> {
-                    if (failure instanceof MusterException refusal && refusal.reason() == Reason.FENCED) {
-                        lose("another process has acquired it");
-                        kept.completeExceptionally(notHeld());
-                        return;
+        long deadline = Math.min(heldUntil, sent + client.requestTimeout().toNanos());
+        return registration
+                .moveToLease(remaining.plus(remaining.dividedBy(CLOCK_DRIFT)), deadline)
+                .thenRun(() -> {
+                    if (isHeld()) {
+                        long leaseEnd = Math.min(end, sent + LONGEST_LEASE.toNanos());
+                        // A later call may have asked for less, and its lease may be next.
+                        heldUntil = Math.min(leaseEnd, Objects.requireNonNull(keptUntil));
                     }
-                    if (failure == null) {
-                        heldUntil = leaseEnd;
-                    }
-                    checkTime();
-                    keepLater(end);
-                    if (failure == null) {
-                        kept.complete(this);
-                    } else {
-                        kept.completeExceptionally(failure);
-                    }
-                }));
+                });
+    }
+
+    private void answer(long end, CompletableFuture<Void> kept, @Nullable Throwable failure) {
+        checkTime();
+        loseIfTold(failure);
+        keepLater();
+        if (ended && end - loop.nanoTime() <= 0) {
+            Futures.whenDone(released, (nothing, never) -> kept.complete(null));
+        } else if (ended) {
+            kept.completeExceptionally(notHeld());
+        } else if (failure == null) {
+            kept.complete(null);
+        } else if (failure instanceof MusterException refusal && refusal.reason() == Reason.UNAVAILABLE) {
+            kept.completeExceptionally(new MusterException(
+                    Reason.UNKNOWN_OUTCOME,
+                    Fate.UNKNOWN,
+                    "no node has confirmed the new end of the lock " + name + " (" + refusal.detail()
+                            + "); the client tries again while it holds the lock"));
+        } else {
+            kept.completeExceptionally(failure);
+        }
+    }
+
+    private void keepLater() {
+        long end = Objects.requireNonNull(keptUntil);
+        nextMove.cancel();
+        if (!ended && end - heldUntil > 0) {
+            Duration pause = remainingTime().dividedBy(2);
+            nextMove = loop.schedule(
+                    pause.compareTo(PAUSE) < 0 ? PAUSE : pause,
+                    () -> keep(Objects.requireNonNull(keptUntil), new CompletableFuture<>()));
+        }
     }
 
     private MusterException notHeld() {
@@ -188,17 +260,7 @@ public final class HeldLock implements MusterLock {
                 Reason.LEASE_UNKNOWN, Fate.NOT_APPLIED, "this process does not hold the lock " + name + " any more");
     }
 
-    private void keepLater(long end) {
-        Duration pause = Duration.ofNanos((heldUntil - loop.nanoTime()) / 2);
-        if (end - heldUntil > 0) {
-            loop.schedule(pause.compareTo(MIN_PAUSE) < 0 ? MIN_PAUSE : pause, () -> {
-                Long current = keptUntil;
-                if (current != null && current == end && !ended) {
-                    keep(end, new CompletableFuture<>());
-                }
-            });
-        }
-    }
+    // ---- ending -----------------------------------------------------------------------------------------------------
 
     @Override
     public void close() {
@@ -208,66 +270,27 @@ public final class HeldLock implements MusterLock {
     /** Completes when the registry has answered, or the request timeout has passed. */
     public CompletableFuture<Void> closeAsync() {
         ended = true;
-        loop.execute(this::end);
+        loop.execute(this::release);
         return released;
     }
 
-    /** Incarnations rise within an epoch, and each restore begins a higher epoch. */
-    static long token(long epochOrdinal, long incarnation) {
-        return (epochOrdinal << 48) + incarnation;
-    }
-
-    private long heldUntil(long sentNanos) {
-        return sentNanos + ttl.toNanos() / 3 * 2;
-    }
-
-    private Duration renewalInterval() {
-        return ttl.dividedBy(RENEWALS);
-    }
-
-    private void renew() {
-        if (ended || isKept()) {
-            return;
-        }
-        long sent = loop.nanoTime();
-        KeepAliveRequest request =
-                KeepAliveRequest.newBuilder().addLeases(registration.lease()).build();
-        Futures.whenDone(
-                client.calls().read(LeasesGrpc.getKeepAliveMethod(), request, heldUntil),
-                (answer, failure) -> loop.execute(() -> renewed(sent, answer)));
-    }
-
-    private void renewed(long sent, @Nullable KeepAliveResponse answer) {
-        if (isKept()) {
-            return;
-        }
-        if (ended || !isHeld()) {
-            checkTime();
-        } else if (answer != null && answer.getHeader().getEpochOrdinal() > registration.epochOrdinal()) {
-            loseToRestore();
-        } else if (answer != null && answer.getHeader().getEpochId() != registration.epochId()) {
-            // The answer is about a lease of another cluster with the same number.
-            client.calls().changeNode();
-            loop.schedule(renewalInterval(), this::renew);
-        } else if (answer != null && answer.getUnknownList().contains(registration.lease())) {
-            lose("its lease has ended");
-        } else {
-            heldUntil = answer == null ? heldUntil : heldUntil(sent);
-            loop.schedule(renewalInterval(), this::renew);
-        }
+    /** Releases the lock, unless it is kept. Completes when the client is not needed for it any more. */
+    CompletableFuture<Void> clientClosing() {
+        return keptUntil == null ? closeAsync() : CompletableFuture.completedFuture(null);
     }
 
     /** Counts the lock as lost if its time has passed. */
     private void checkTime() {
+        expiry.cancel();
         if (ended) {
             return;
         }
         long now = loop.nanoTime();
-        Long end = keptUntil;
         if (heldUntil - now > 0) {
-            loop.schedule(Duration.ofNanos(heldUntil - now), this::checkTime);
-        } else if (end != null && end - now <= 0) {
+            expiry = loop.schedule(Duration.ofNanos(heldUntil - now), this::checkTime);
+        } else if (keptUntil != null && keptUntil - now <= 0) {
             tellLoss();
+            release();
         } else {
             abandon("no node has renewed it in time");
         }
@@ -275,53 +298,60 @@ public final class HeldLock implements MusterLock {
 
     private void checkHolder(ServiceSnapshot list) {
         boolean containsRegistration = list.position().revision() >= registration.incarnation();
-        if (ended) {
-            return;
-        }
-        if (list.position().epochId() != registration.epochId()) {
-            loseToRestore();
-        } else if (containsRegistration && list.all().stream().noneMatch(this::isThisProcess)) {
+        if (list.position().epochId() != registration.epoch().getEpochId()) {
+            abandon(RESTORED);
+        } else if (containsRegistration && list.all().stream().noneMatch(registration::isThis)) {
             lose("it was released or taken over");
+            release();
         }
     }
 
-    private boolean isThisProcess(ServiceInstance holder) {
-        return holder.listing().incarnation() == registration.incarnation();
+    private void loseIfTold(@Nullable Throwable failure) {
+        if (failure instanceof MusterException refusal
+                && (refusal.reason() == Reason.LEASE_UNKNOWN || refusal.reason() == Reason.FENCED)) {
+            lose(refusal.detail());
+            release();
+        }
     }
 
-    /** In the new epoch, the number of the lease may belong to another client. */
-    private void loseToRestore() {
-        abandon("the registry was restored from a backup");
-    }
-
-    private void abandon(String reason) {
-        abandoned = true;
+    /** Loses the lock, and does not release it now. */
+    void abandon(String reason) {
         lose(reason);
+        if (stop()) {
+            released.complete(null);
+        }
     }
 
     private void lose(String reason) {
-        LOG.warn("the lock {} (token {}) is lost: {}", name, token(), reason);
-        tellLoss();
+        if (!ended) {
+            LOG.warn("the lock {} (token {}) is lost: {}", name, token(), reason);
+            tellLoss();
+        }
     }
 
     private void tellLoss() {
         ended = true;
         lost = true;
         lossListeners.publish(this);
-        end();
     }
 
-    private void end() {
+    private void release() {
+        if (stop()) {
+            Futures.whenDone(registration.end(), (nothing, failure) -> released.complete(null));
+        }
+    }
+
+    /** Ends the timers and the view. Returns false if that has happened before. */
+    private boolean stop() {
         if (ending) {
-            return;
+            return false;
         }
         ending = true;
+        expiry.cancel();
+        nextRenewal.cancel();
+        nextMove.cancel();
         view.close();
         onEnd.accept(this);
-        if (abandoned) {
-            released.complete(null);
-        } else {
-            Futures.whenDone(registration.end(), (answer, failure) -> released.complete(null));
-        }
+        return true;
     }
 }

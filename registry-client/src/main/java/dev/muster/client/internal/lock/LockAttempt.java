@@ -11,15 +11,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
-import dev.muster.client.internal.mapping.InstanceMapper;
 import dev.muster.client.internal.view.LiveView;
-import dev.muster.v1.GrantLeaseRequest;
-import dev.muster.v1.GrantLeaseResponse;
-import dev.muster.v1.Header;
-import dev.muster.v1.LeasesGrpc;
-import dev.muster.v1.RegisterRequest;
-import dev.muster.v1.RegisterResponse;
-import dev.muster.v1.RegistryGrpc;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -34,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A waiting client follows the instance. When it disappears, the client tries after a random delay that grows with the number
  * of watches, so that few of many waiting clients try before they see the next holder.
  *
- * <p>Each try has a new lease. If the outcome of a try is unknown, its lease is revoked: it then cannot hold the lock later. A
- * try counts only if the cluster of the view has answered it.
+ * <p>Each try has a new lease. If the try fails or comes too late, its lease is revoked: it then cannot hold the lock later.
  */
 public final class LockAttempt {
     public static final String NAMESPACE = "locks";
@@ -54,14 +45,8 @@ public final class LockAttempt {
     private static final Duration MAX_WAIT = Duration.ofDays(36_500);
 
     /** After these failures a later try can succeed. */
-    private static final Set<Reason> TRANSIENT_REASONS = EnumSet.of(
-            Reason.CONFLICT,
-            Reason.LEASE_UNKNOWN,
-            Reason.UNAVAILABLE,
-            Reason.UNKNOWN_OUTCOME,
-            Reason.NOT_LEADER,
-            Reason.STALE_TERM,
-            Reason.WRONG_CLUSTER);
+    private static final Set<Reason> TRANSIENT_REASONS =
+            EnumSet.of(Reason.CONFLICT, Reason.LEASE_UNKNOWN, Reason.UNAVAILABLE);
 
     private final LockRequest request;
     private final ServiceInstance holder;
@@ -75,12 +60,15 @@ public final class LockAttempt {
     /** Until this time another process may hold the lock. */
     private final long waitEnd;
 
-    private EventLoop.@Nullable Timer nextTry;
-    private EventLoop.@Nullable Timer timeOut;
-    private EventLoop.@Nullable Timer waitOver;
+    /** Until this time the registry has to answer. */
+    private final long end;
+
+    private EventLoop.Timer next = () -> {};
     private boolean trying;
     private boolean triedBefore;
-    private @Nullable MusterException lastFailure;
+
+    /** The registration of the try in progress. */
+    private @Nullable LockRegistration candidate;
 
     /**
      * Creates an attempt.
@@ -102,7 +90,10 @@ public final class LockAttempt {
         this.view = view;
         this.held = held;
         this.backoff = new Backoff(client.random(), () -> 1);
-        this.waitEnd = loop.nanoTime() + limited(request.maxWait()).toNanos();
+        long now = loop.nanoTime();
+        long timeout = client.requestTimeout().toNanos();
+        this.waitEnd = now + limited(request.maxWait()).toNanos();
+        this.end = Math.max(now + timeout, waitEnd);
     }
 
     /** The key of the instance that represents a lock. */
@@ -110,76 +101,53 @@ public final class LockAttempt {
         return new InstanceKey(NAMESPACE, lock, HOLDER);
     }
 
-    /** Begins. The result is the lock, or a {@link MusterException}. Completing the result ends the attempt. */
-    CompletableFuture<MusterLock> start() {
-        Futures.whenDone(result, (lock, failure) -> loop.execute(() -> finished(lock)));
-        Futures.whenDone(view.ready(), (ready, failure) -> {
-            if (failure instanceof MusterException refused) {
-                result.completeExceptionally(refused);
-            }
-        });
-        var unused = view.onChange(list -> loop.execute(this::check));
-        Duration wait = limited(request.maxWait());
-        Duration limit = wait.compareTo(client.requestTimeout()) > 0 ? wait : client.requestTimeout();
-        loop.execute(() -> {
-            if (!result.isDone()) {
-                timeOut = loop.schedule(limit, this::timeOut);
-                waitOver = loop.schedule(wait, this::check);
-            }
-        });
-        return result;
-    }
-
     /** Returns the wait, or the longest one that fits into the clock. */
     static Duration limited(Duration wait) {
         return wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait;
     }
 
-    /** Ends the attempt with this failure, unless it has ended. */
-    void fail(MusterException failure) {
-        result.completeExceptionally(failure);
+    /** The lock, or a {@link MusterException}. Completing the result ends the attempt. Thread-safe. */
+    CompletableFuture<MusterLock> result() {
+        return result;
+    }
+
+    void start() {
+        Futures.whenDone(result, (lock, failure) -> loop.execute(() -> finished(lock)));
+        var unused = view.onChange(list -> loop.execute(this::plan));
+        plan();
     }
 
     private void finished(@Nullable MusterLock lock) {
-        cancelNextTry();
-        if (timeOut != null && waitOver != null) {
-            timeOut.cancel();
-            waitOver.cancel();
-        }
+        next.cancel();
         if (lock == null) {
             view.close();
         }
     }
 
-    private void cancelNextTry() {
-        if (nextTry != null) {
-            nextTry.cancel();
-            nextTry = null;
-        }
-    }
-
-    /** Decides what to do next: try now, try later, or wait for the end of the current holder. */
-    private void check() {
-        if (result.isDone() || trying || view.current().isEmpty()) {
+    /** Decides when to try next. */
+    private void plan() {
+        if (result.isDone() || trying) {
             return;
         }
-        Optional<ServiceInstance> current = currentHolder();
-        if (current.isEmpty()) {
-            scheduleTry(triedBefore ? randomDelay() : Duration.ZERO);
-        } else {
-            triedBefore = true;
-            cancelNextTry();
-            if (remainingWait() <= 0) {
-                result.completeExceptionally(heldBy(current.get()));
-            }
-        }
-    }
-
-    private Optional<ServiceInstance> currentHolder() {
-        return view.current().stream()
+        next.cancel();
+        Optional<ServiceInstance> current = view.current().stream()
                 .flatMap(list -> list.all().stream())
                 .filter(instance -> instance.key().id().equals(HOLDER))
                 .findAny();
+        if (view.current().isEmpty()) {
+            next = loop.schedule(
+                    Duration.ofNanos(end - loop.nanoTime()),
+                    () -> result.completeExceptionally(unanswered(
+                            view.problem().map(MusterException::detail).orElse("no list"))));
+        } else if (current.isEmpty()) {
+            next = loop.schedule(triedBefore ? randomDelay() : Duration.ZERO, this::tryNow);
+            triedBefore = true;
+        } else if (remainingWait() > 0) {
+            next = loop.schedule(Duration.ofNanos(remainingWait()), this::plan);
+            triedBefore = true;
+        } else {
+            result.completeExceptionally(LockRegistration.heldBy(request.name(), current.get(), loop));
+        }
     }
 
     private long remainingWait() {
@@ -193,126 +161,93 @@ public final class LockAttempt {
         return Duration.ofNanos(client.random().nextLong(Math.max(1, Math.min(max, remainingWait()))));
     }
 
-    private void scheduleTry(Duration delay) {
-        if (nextTry == null) {
-            nextTry = loop.schedule(delay, this::tryNow);
-        }
-    }
-
     private void tryNow() {
-        nextTry = null;
-        if (result.isDone() || trying || currentHolder().isPresent()) {
-            return;
-        }
-        trying = true;
-        triedBefore = true;
-        long sent = loop.nanoTime();
-        GrantLeaseRequest grant = GrantLeaseRequest.newBuilder()
-                .setTtlMillis((int) request.ttl().toMillis())
-                .build();
-        Futures.whenDone(
-                client.calls().write(LeasesGrpc.getGrantMethod(), grant),
-                (lease, failure) -> loop.execute(() -> leaseAnswered(sent, lease, failure)));
-    }
-
-    private void leaseAnswered(long sent, @Nullable GrantLeaseResponse granted, @Nullable Throwable failure) {
-        if (granted == null) {
-            failed(failure);
-            return;
-        }
-        if (isOfOtherCluster(granted.getHeader())) {
-            failedInOtherCluster();
-            return;
-        }
-        RegisterRequest register = RegisterRequest.newBuilder()
-                .setInstance(InstanceMapper.instance(holder, NAMESPACE))
-                .setLease(granted.getLease())
-                .setAbsent(true)
-                .build();
-        Futures.whenDone(
-                client.calls().write(RegistryGrpc.getRegisterMethod(), register),
-                (registered, refusal) -> loop.execute(() -> registrationAnswered(sent, register, registered, refusal)));
-    }
-
-    private void registrationAnswered(
-            long sent, RegisterRequest register, @Nullable RegisterResponse registered, @Nullable Throwable failure) {
-        if (registered == null) {
-            var unused = LockRegistration.revoke(client.calls(), register.getLease());
-            failed(failure);
-            return;
-        }
-        if (isOfOtherCluster(registered.getHeader())) {
-            failedInOtherCluster();
-            return;
-        }
-        LockRegistration registration = new LockRegistration(register, registered, client.calls(), loop);
-        HeldLock lock = new HeldLock(request.name(), request.ttl(), sent, registration, client, view, held::remove);
-        held.add(lock);
-        if (lock.isHeld() && result.complete(lock)) {
-            lock.start();
-        } else {
-            held.remove(lock);
-            var unused = registration.end();
-            failed(null);
-        }
-    }
-
-    private boolean isOfOtherCluster(Header answer) {
-        return answer.getEpochId() != view.copy().epochId();
-    }
-
-    /** The lease is left to expire: a revocation could reach the cluster in which another client has its number. */
-    private void failedInOtherCluster() {
-        failed(LockRegistration.leaveOtherCluster(client.calls()));
-    }
-
-    private void failed(@Nullable Throwable failure) {
-        trying = false;
-        Duration pause = VIEW_DELAY;
-        if (failure instanceof MusterException refused) {
-            if (!TRANSIENT_REASONS.contains(refused.reason())) {
-                result.completeExceptionally(refused);
-                return;
-            }
-            lastFailure = refused;
-            pause = refused.reason() == Reason.CONFLICT ? VIEW_DELAY : backoff.next();
-        }
-        // The view never shows a holder that releases the lock soon, so this does not wait for a change.
-        loop.schedule(pause, this::check);
-    }
-
-    /** The time for this attempt has passed. A try in progress ends it by itself, or with the next answer. */
-    private void timeOut() {
         if (result.isDone()) {
             return;
         }
-        Optional<ServiceInstance> current = currentHolder();
-        MusterException reason = lastFailure;
-        if (current.isPresent()) {
-            result.completeExceptionally(heldBy(current.get()));
-        } else if (reason != null) {
-            result.completeExceptionally(reason);
-        } else {
-            result.completeExceptionally(new MusterException(
-                    Reason.UNAVAILABLE,
-                    Fate.NOT_APPLIED,
-                    "no node has answered the request for the lock " + request.name()
-                            + view.problem()
-                                    .map(known -> " (" + known.detail() + ")")
-                                    .orElse("")));
+        trying = true;
+        CompletableFuture<LockRegistration> prepared =
+                LockRegistration.prepare(holder, request.ttl(), client, client.raceEnd(end));
+        Futures.whenDone(prepared, (registration, failure) -> {
+            if (registration == null) {
+                failed(failure);
+            } else {
+                register(registration);
+            }
+        });
+    }
+
+    private void register(LockRegistration registration) {
+        candidate = registration;
+        if (result.isDone()) {
+            undoTry();
+            return;
+        }
+        HeldLock lock = new HeldLock(request.name(), request.ttl(), registration, client, view, held::remove);
+        long deadline = Math.min(end, loop.nanoTime() + lock.remainingTime().toNanos());
+        Futures.whenDone(registration.register(client.raceEnd(deadline)), (nothing, failure) -> {
+            if (failure == null && lock.isHeld() && handOver(lock)) {
+                candidate = null;
+                lock.start();
+            } else {
+                undoTry();
+                failed(failure);
+            }
+        });
+    }
+
+    /** Returns false if the caller has given up. */
+    private boolean handOver(HeldLock lock) {
+        held.add(lock);
+        if (result.complete(lock)) {
+            return true;
+        }
+        held.remove(lock);
+        return false;
+    }
+
+    private void undoTry() {
+        if (candidate != null) {
+            var unused = candidate.end();
+            candidate = null;
         }
     }
 
-    private MusterException heldBy(ServiceInstance current) {
-        long seconds = Math.max(
-                0, (loop.epochMillis() - current.listing().registeredAt().toEpochMilli()) / 1_000);
+    /** {@code failure} is null if the lock was lost before the caller could get it. */
+    private void failed(@Nullable Throwable failure) {
+        trying = false;
+        if (failure == null) {
+            tryAgain(unanswered("the lock had ended when the answer arrived"));
+        } else if (!(failure instanceof MusterException refusal) || !TRANSIENT_REASONS.contains(refusal.reason())) {
+            result.completeExceptionally(failure);
+        } else if (refusal.reason() != Reason.CONFLICT) {
+            tryAgain(unanswered(refusal.detail()));
+        } else if (remainingWait() <= 0) {
+            result.completeExceptionally(refusal);
+        } else if (refusal.incarnation() == 0) {
+            // Nobody holds the lock. After a restore the registry grants none for some time.
+            tryAgain(refusal);
+        } else {
+            backoff.reset();
+            // The view never shows a holder that releases the lock soon, so this does not wait for a change.
+            next = loop.schedule(VIEW_DELAY, this::plan);
+        }
+    }
+
+    /** Tries again after a pause, or ends the attempt with this failure if no time is left. */
+    private void tryAgain(MusterException failure) {
+        Duration pause = VIEW_DELAY.plus(backoff.next());
+        if (end - loop.nanoTime() > pause.toNanos()) {
+            next = loop.schedule(pause, this::plan);
+        } else {
+            result.completeExceptionally(failure);
+        }
+    }
+
+    private MusterException unanswered(String detail) {
         return new MusterException(
-                Reason.CONFLICT,
+                Reason.UNAVAILABLE,
                 Fate.NOT_APPLIED,
-                "lock " + request.name() + ": held by "
-                        + current.metadata().getOrDefault(OWNER, "an unknown process") + " for " + seconds
-                        + " s; wait longer, or release it there",
-                current.listing().incarnation(),
-                null);
+                "no node has answered the request for the lock " + request.name() + " (" + detail + ")");
     }
 }

@@ -2,24 +2,34 @@
 package dev.muster.client.internal.lock;
 
 import dev.muster.client.MusterException;
-import dev.muster.client.internal.connection.UnaryCalls;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.internal.connection.UnaryCalls.Node;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.InstanceMapper;
 import dev.muster.v1.GrantLeaseRequest;
+import dev.muster.v1.GrantLeaseResponse;
+import dev.muster.v1.Header;
+import dev.muster.v1.KeepAliveRequest;
 import dev.muster.v1.LeasesGrpc;
+import dev.muster.v1.LookupRequest;
 import dev.muster.v1.RegisterRequest;
-import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.RevokeLeaseRequest;
-import dev.muster.v1.RevokeLeaseResponse;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The registration that represents a held lock, and its lease. Confined to the event loop. */
+/**
+ * The registration that represents a lock, and its leases. Each operation is safe to repeat, and is a race between the nodes. It
+ * fails with {@code LEASE_UNKNOWN} if the lock is lost. Confined to the event loop.
+ */
 final class LockRegistration {
     private static final Logger LOG = LoggerFactory.getLogger(LockRegistration.class);
 
@@ -27,117 +37,272 @@ final class LockRegistration {
     /** The longest ttl of a lease. */
     static final Duration MAX_TTL = Duration.ofHours(1);
 
-    private final RegisterRequest request;
-    private final RegisterResponse response;
-    private final UnaryCalls calls;
+    private final ServiceInstance holder;
+    private final Header epoch;
+    private final long grantedNanos;
+    private final GrpcLocks.Dependencies client;
     private final EventLoop loop;
 
-    /** The current lease comes last. Earlier ones are here until the registration is certainly not under them. */
-    private final Deque<Long> leases = new ArrayDeque<>();
+    /** The leases under which the registration may be, the newest one last. */
+    private final List<Long> leases = new ArrayList<>();
 
-    LockRegistration(RegisterRequest request, RegisterResponse response, UnaryCalls calls, EventLoop loop) {
-        this.request = request;
-        this.response = response;
-        this.calls = calls;
-        this.loop = loop;
-        leases.add(request.getLease());
+    private volatile long incarnation;
+
+    /** Completes when all requests to move the registration have ended, also those that have lost their race. */
+    private CompletableFuture<?> movesEnded = CompletableFuture.completedFuture(null);
+
+    private LockRegistration(
+            ServiceInstance holder, GrantLeaseResponse lease, long grantedNanos, GrpcLocks.Dependencies client) {
+        this.holder = holder;
+        this.epoch = lease.getHeader();
+        this.grantedNanos = grantedNanos;
+        this.client = client;
+        this.loop = client.loop();
+        add(lease);
     }
 
-    long lease() {
-        return leases.getLast();
+    /** Gets a lease for {@code holder} if the lock is free. Fails with {@code CONFLICT} otherwise. */
+    static CompletableFuture<LockRegistration> prepare(
+            ServiceInstance holder, Duration ttl, GrpcLocks.Dependencies client, long deadline) {
+        return client.calls()
+                .race(
+                        deadline,
+                        node -> node.call(RegistryGrpc.getLookupMethod(), lookup(holder))
+                                .thenCompose(found -> {
+                                    if (found.getInstancesCount() > 0) {
+                                        throw heldBy(
+                                                holder.service(),
+                                                InstanceMapper.instance(found.getInstances(0)),
+                                                client.loop());
+                                    }
+                                    long sent = client.loop().nanoTime();
+                                    return node.call(LeasesGrpc.getGrantMethod(), grant(ttl))
+                                            .thenApply(lease -> new LockRegistration(holder, lease, sent, client));
+                                }));
+    }
+
+    /** When the request for the first lease was sent. */
+    long grantedNanos() {
+        return grantedNanos;
     }
 
     long incarnation() {
-        return response.getIncarnation();
+        return incarnation;
     }
 
-    long epochId() {
-        return response.getHeader().getEpochId();
+    Header epoch() {
+        return epoch;
     }
 
-    long epochOrdinal() {
-        return response.getHeader().getEpochOrdinal();
+    /** Whether this instance is the registration of this object. */
+    boolean isThis(ServiceInstance current) {
+        return current.listing().incarnation() == incarnation;
+    }
+
+    /** Acquires the lock. Fails with {@code CONFLICT} if the registry gives it to nobody, or has given it to another process. */
+    CompletableFuture<?> register(long deadline) {
+        CompletableFuture<Long> registered = client.calls()
+                .race(
+                        deadline,
+                        node -> currentHolder(node)
+                                .thenCompose(current -> current.isPresent()
+                                        ? CompletableFuture.completedFuture(ownIncarnation(current.get()))
+                                        : registerIfAbsent(node)));
+        return registered.thenAccept(own -> incarnation = own);
+    }
+
+    private CompletableFuture<Long> registerIfAbsent(Node node) {
+        RegisterRequest request = registration(newestLease()).setAbsent(true).build();
+        return node.call(RegistryGrpc.getRegisterMethod(), request)
+                .thenApply(answer -> {
+                    checkEpoch(answer.getHeader());
+                    return answer.getIncarnation();
+                })
+                // The conflict may be with another attempt of this race.
+                .exceptionallyCompose(failure -> !hasReason(failure, Reason.CONFLICT)
+                        ? CompletableFuture.failedFuture(failure)
+                        : currentHolder(node)
+                                .thenCompose(current -> current.isPresent()
+                                        ? CompletableFuture.completedFuture(ownIncarnation(current.get()))
+                                        : CompletableFuture.failedFuture(failure)));
+    }
+
+    private long ownIncarnation(ServiceInstance current) {
+        if (current.listing().lease() != newestLease()) {
+            throw heldBy(holder.service(), current, loop);
+        }
+        return current.listing().incarnation();
+    }
+
+    /** Renews the lease. The result is the time at which the successful request was sent. */
+    CompletableFuture<Long> renew(long deadline) {
+        KeepAliveRequest request =
+                KeepAliveRequest.newBuilder().addLeases(newestLease()).build();
+        return client.calls()
+                .race(
+                        deadline,
+                        node -> currentHolder(node).thenCompose(current -> {
+                            long sent = loop.nanoTime();
+                            return node.call(LeasesGrpc.getKeepAliveMethod(), request)
+                                    .thenApply(answer -> {
+                                        checkEpoch(answer.getHeader());
+                                        if (answer.getUnknownCount() > 0) {
+                                            throw lost("its lease has ended");
+                                        }
+                                        return sent;
+                                    });
+                        }));
     }
 
     /**
      * Moves the registration to a new lease with this ttl, or with the nearest one that a lease can have. The incarnation stays the
-     * same. After a failure the registration may be under the new lease or under the earlier one.
+     * same. After a failure the registration may be under the new lease or under an earlier one. One move at a time.
      */
-    CompletableFuture<RegisterResponse> moveToLease(Duration ttl) {
-        CompletableFuture<RegisterResponse> moved = new CompletableFuture<>();
+    CompletableFuture<?> moveToLease(Duration ttl, long deadline) {
         Duration possible = ttl.compareTo(MIN_TTL) < 0 ? MIN_TTL : ttl.compareTo(MAX_TTL) > 0 ? MAX_TTL : ttl;
-        GrantLeaseRequest grant = GrantLeaseRequest.newBuilder()
-                .setTtlMillis((int) possible.toMillis())
-                .build();
-        Futures.whenDone(
-                calls.write(LeasesGrpc.getGrantMethod(), grant),
-                (granted, failure) -> loop.execute(() -> {
-                    if (granted == null) {
-                        moved.completeExceptionally(failure);
-                    } else if (granted.getHeader().getEpochId() != epochId()) {
-                        moved.completeExceptionally(leaveOtherCluster(calls));
-                    } else {
-                        registerUnder(granted.getLease(), moved);
-                    }
-                }));
-        return moved;
+        return afterEarlierMoves(deadline)
+                .thenCompose(nothing -> client.calls().race(deadline, node -> grantAt(node, possible)))
+                .thenCompose(lease -> {
+                    List<Long> earlier = List.copyOf(leases);
+                    add(lease);
+                    return client.calls()
+                            .race(deadline, node -> moveAt(node, lease.getLease(), earlier))
+                            .thenRun(() -> leases.removeAll(earlier));
+                });
     }
 
-    private void registerUnder(long lease, CompletableFuture<RegisterResponse> moved) {
-        leases.add(lease);
-        RegisterRequest again = request.toBuilder()
-                .clearAbsent()
-                .setSupersedes(incarnation())
-                .setLease(lease)
-                .build();
-        // Repeating this is safe: it refers to the incarnation, which no other process has.
-        Futures.whenDone(
-                calls.read(RegistryGrpc.getRegisterMethod(), again),
-                (registered, failure) -> loop.execute(() -> {
-                    if (registered == null) {
-                        moved.completeExceptionally(failure);
-                    } else if (registered.getHeader().getEpochId() != epochId()) {
-                        moved.completeExceptionally(leaveOtherCluster(calls));
-                    } else {
-                        endLeasesBefore(lease);
-                        moved.complete(registered);
-                    }
-                }));
+    /** A delayed request would move the registration back to a lease that the next move revokes. Waits for half of the time at most. */
+    private CompletableFuture<?> afterEarlierMoves(long deadline) {
+        CompletableFuture<Void> ready = new CompletableFuture<>();
+        EventLoop.Timer limit =
+                loop.schedule(Duration.ofNanos((deadline - loop.nanoTime()) / 2), () -> ready.complete(null));
+        Futures.whenDone(movesEnded, (nothing, failure) -> {
+            limit.cancel();
+            ready.complete(null);
+        });
+        return ready;
     }
 
-    private void endLeasesBefore(long lease) {
-        while (leases.contains(lease) && leases.getFirst() != lease) {
-            var unused = revoke(calls, leases.removeFirst());
+    private CompletableFuture<GrantLeaseResponse> grantAt(Node node, Duration ttl) {
+        return confirm(node)
+                .thenCompose(confirmed -> node.call(LeasesGrpc.getGrantMethod(), grant(ttl)))
+                .thenApply(lease -> {
+                    checkEpoch(lease.getHeader());
+                    return lease;
+                });
+    }
+
+    /** The registry cannot make a move depend on the registration, so that is confirmed before and afterwards. */
+    private CompletableFuture<Void> moveAt(Node node, long lease, List<Long> earlier) {
+        RegisterRequest request = registration(lease).setSupersedes(incarnation).build();
+        return confirm(node)
+                .thenCompose(confirmed -> {
+                    var moved = node.call(RegistryGrpc.getRegisterMethod(), request);
+                    movesEnded = CompletableFuture.allOf(movesEnded, moved);
+                    return moved;
+                })
+                .thenCompose(moved -> {
+                    checkEpoch(moved.getHeader());
+                    return revoke(node, earlier);
+                })
+                .thenCompose(revoked -> confirm(node));
+    }
+
+    /** Ends the registration. Completes when the registry has answered, or the request timeout has passed. */
+    CompletableFuture<Void> end() {
+        List<Long> all = List.copyOf(leases);
+        long deadline = loop.nanoTime() + client.requestTimeout().toNanos();
+        return client.calls().race(deadline, node -> revoke(node, all)).exceptionally(failure -> {
+            LOG.info(
+                    "the lock {} was not released and ends with its lease: {}", holder.service(), failure.getMessage());
+            return null;
+        });
+    }
+
+    private static CompletableFuture<Void> revoke(Node node, List<Long> ending) {
+        return CompletableFuture.allOf(ending.stream()
+                .map(lease -> node.call(
+                                LeasesGrpc.getRevokeMethod(),
+                                RevokeLeaseRequest.newBuilder().setLease(lease).build())
+                        .exceptionallyCompose(failure -> hasReason(failure, Reason.LEASE_UNKNOWN)
+                                ? CompletableFuture.completedFuture(null)
+                                : CompletableFuture.failedFuture(failure)))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Void> confirm(Node node) {
+        return currentHolder(node).thenAccept(current -> {
+            if (current.filter(this::isThis).isEmpty()) {
+                throw lost("it was released or taken over");
+            }
+        });
+    }
+
+    private CompletableFuture<Optional<ServiceInstance>> currentHolder(Node node) {
+        return node.call(RegistryGrpc.getLookupMethod(), lookup(holder)).thenApply(found -> {
+            return found.getInstancesList().stream().findAny().map(InstanceMapper::instance);
+        });
+    }
+
+    private void checkEpoch(Header answer) {
+        if (answer.getEpochId() != epoch.getEpochId()) {
+            throw answer.getEpochOrdinal() > epoch.getEpochOrdinal() ? lost(HeldLock.RESTORED) : otherCluster();
         }
     }
 
-    /** Ends the registration. Completes when the registry has answered. */
-    CompletableFuture<Void> end() {
-        return CompletableFuture.allOf(
-                leases.stream().map(lease -> revoke(calls, lease)).toArray(CompletableFuture[]::new));
+    private void add(GrantLeaseResponse lease) {
+        leases.add(lease.getLease());
     }
 
-    /** Selects another node after an answer of another cluster. Returns the failure of the call. */
-    static MusterException leaveOtherCluster(UnaryCalls calls) {
-        calls.changeNode();
+    private long newestLease() {
+        return leases.get(leases.size() - 1);
+    }
+
+    private RegisterRequest.Builder registration(long lease) {
+        return RegisterRequest.newBuilder()
+                .setInstance(InstanceMapper.instance(holder, LockAttempt.NAMESPACE))
+                .setLease(lease);
+    }
+
+    /** A linearizable lookup, which only a node with contact to the leader and a majority answers. */
+    private static LookupRequest lookup(ServiceInstance holder) {
+        return LookupRequest.newBuilder()
+                .setNamespace(LockAttempt.NAMESPACE)
+                .setService(holder.service())
+                .setId(LockAttempt.HOLDER)
+                .setAll(true)
+                .build();
+    }
+
+    private static GrantLeaseRequest grant(Duration ttl) {
+        return GrantLeaseRequest.newBuilder().setTtlMillis((int) ttl.toMillis()).build();
+    }
+
+    private static boolean hasReason(Throwable failure, Reason reason) {
+        return Futures.unwrap(failure) instanceof MusterException refusal && refusal.reason() == reason;
+    }
+
+    private static MusterException lost(String why) {
+        return new MusterException(Reason.LEASE_UNKNOWN, Fate.NOT_APPLIED, why);
+    }
+
+    private static MusterException otherCluster() {
         return new MusterException(
-                MusterException.Reason.WRONG_CLUSTER,
-                MusterException.Fate.NOT_APPLIED,
-                "a node of another cluster has answered the request for a lock (expected: endpoints of one cluster, or of"
-                        + " its successor after a restore)");
+                Reason.WRONG_CLUSTER,
+                Fate.NOT_APPLIED,
+                "a node of another cluster has answered (expected: endpoints of one cluster, or of its successor after a restore)");
     }
 
-    /** Ends a lease and thereby the registration under it. Repeating this is safe, because no other lock has this lease. */
-    static CompletableFuture<RevokeLeaseResponse> revoke(UnaryCalls calls, long lease) {
-        CompletableFuture<RevokeLeaseResponse> revoked = calls.read(
-                LeasesGrpc.getRevokeMethod(),
-                RevokeLeaseRequest.newBuilder().setLease(lease).build());
-        Futures.whenDone(revoked, (answer, failure) -> {
-            if (failure instanceof MusterException refused
-                    && refused.reason() != MusterException.Reason.LEASE_UNKNOWN) {
-                LOG.info("a lock was not released and ends with its lease {}: {}", lease, refused.getMessage());
-            }
-        });
-        return revoked;
+    static MusterException heldBy(String lock, ServiceInstance current, EventLoop loop) {
+        long seconds = Math.max(
+                0, (loop.epochMillis() - current.listing().registeredAt().toEpochMilli()) / 1_000);
+        return new MusterException(
+                Reason.CONFLICT,
+                Fate.NOT_APPLIED,
+                "lock " + lock + ": held by "
+                        + current.metadata().getOrDefault(LockAttempt.OWNER, "an unknown process") + " for " + seconds
+                        + " s; wait longer, or release it there",
+                current.listing().incarnation(),
+                null);
     }
 }

@@ -5,6 +5,7 @@ import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +14,17 @@ import org.jspecify.annotations.Nullable;
 public final class Futures {
     private Futures() {}
 
-    /** Calls the listener with the value or the failure when the future completes. */
+    /** Calls the listener with the value or the original failure when the future completes. */
     public static <T> void whenDone(
             CompletableFuture<T> future, BiConsumer<? super @Nullable T, ? super @Nullable Throwable> listener) {
-        var unused = future.whenComplete(listener);
+        var unused = future.whenComplete(
+                (value, failure) -> listener.accept(value, failure == null ? null : unwrap(failure)));
+    }
+
+    /** Returns the original failure. A future that depends on another one wraps it. */
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
     /** Completes {@code to} with the result of {@code from}. */
@@ -32,7 +40,7 @@ public final class Futures {
 
     /**
      * Returns a future for the application. It fails with the original exception instead of a
-     * {@link java.util.concurrent.CompletionException}, and cancelling it does not cancel the inner future.
+     * {@link CompletionException}, and cancelling it does not cancel the inner future.
      */
     public static <T, R> CompletableFuture<R> forCaller(CompletableFuture<T> inner, Function<T, R> result) {
         CompletableFuture<R> outer = new CompletableFuture<>();

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.loop.Backoff;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hedged requests: an operation that is safe to repeat, and that one silent node must not delay. If an attempt takes longer than
+ * a small part of the whole time, another one begins at the next node. The first result counts. Earlier attempts go on, so the
+ * operation also succeeds if all nodes are slow. Confined to the event loop.
+ *
+ * @param <R> the type of the result
+ */
+final class Race<R> {
+    /** Each node has several turns, because a follower is silent while its leader is. */
+    private static final int TURNS = 16;
+
+    private static final Duration MIN_PATIENCE = Duration.ofMillis(100);
+    private static final Duration MAX_PATIENCE = Duration.ofMillis(500);
+
+    /** A node counts as unreachable when a call has timed out, so no call gets less time. */
+    private static final Duration MIN_CALL_TIMEOUT = Duration.ofSeconds(1);
+
+    /** After these failures another attempt can succeed. */
+    private static final Set<Reason> TRANSIENT_REASONS = EnumSet.of(
+            Reason.UNAVAILABLE,
+            Reason.UNKNOWN_OUTCOME,
+            Reason.NOT_LEADER,
+            Reason.STALE_TERM,
+            Reason.WRONG_CLUSTER,
+            Reason.INTERNAL);
+
+    private final EventLoop loop;
+    private final NodePool nodePool;
+    private final UnaryCalls calls;
+    private final Backoff backoff;
+    private final Function<UnaryCalls.Node, CompletableFuture<R>> operation;
+    private final Duration time;
+    private final CompletableFuture<R> result;
+    private final String firstAddress;
+
+    private String nextAddress;
+    private EventLoop.Timer nextAttempt = () -> {};
+    private String problem;
+
+    /** Completing {@code result} ends the race. */
+    Race(
+            EventLoop loop,
+            NodePool nodePool,
+            UnaryCalls calls,
+            Backoff backoff,
+            Function<UnaryCalls.Node, CompletableFuture<R>> operation,
+            long deadlineNanos,
+            CompletableFuture<R> result) {
+        this.loop = loop;
+        this.nodePool = nodePool;
+        this.calls = calls;
+        this.backoff = backoff;
+        this.operation = operation;
+        this.time = Duration.ofNanos(Math.max(0, deadlineNanos - loop.nanoTime()));
+        this.result = result;
+        this.firstAddress = nodePool.readAddress();
+        this.nextAddress = firstAddress;
+        this.problem = firstAddress + ": no answer in time";
+    }
+
+    void start() {
+        EventLoop.Timer end = loop.schedule(
+                time,
+                () -> result.completeExceptionally(new MusterException(Reason.UNAVAILABLE, Fate.NOT_APPLIED, problem)));
+        Futures.whenDone(result, (value, failure) -> end.cancel());
+        attempt();
+    }
+
+    private void attempt() {
+        if (result.isDone()) {
+            return;
+        }
+        String address = nextAddress;
+        List<String> addresses = nodePool.addresses();
+        nextAddress = addresses.get((addresses.indexOf(address) + 1) % addresses.size());
+        attemptAfter(patience());
+        CompletableFuture<R> attempt =
+                CompletableFuture.completedFuture(new Attempt(address)).thenCompose(operation);
+        Futures.whenDone(attempt, (value, failure) -> attemptEnded(address, value, failure));
+    }
+
+    private void attemptEnded(String address, @Nullable R value, @Nullable Throwable failure) {
+        if (result.isDone()) {
+            return;
+        }
+        if (failure instanceof MusterException refusal && TRANSIENT_REASONS.contains(refusal.reason())) {
+            problem = refusal.detail();
+            attemptAfter(shorter(backoff.next(), patience()));
+            return;
+        }
+        nextAttempt.cancel();
+        if (!address.equals(firstAddress)) {
+            nodePool.preferForReads(address);
+        }
+        if (failure == null) {
+            result.complete(value);
+        } else {
+            result.completeExceptionally(failure);
+        }
+    }
+
+    private void attemptAfter(Duration pause) {
+        nextAttempt.cancel();
+        nextAttempt = loop.schedule(pause, this::attempt);
+    }
+
+    private Duration patience() {
+        return longer(MIN_PATIENCE, shorter(time.dividedBy(TURNS), MAX_PATIENCE));
+    }
+
+    /** The only address may stand for several nodes, and only a timeout makes the pool connect to another one of them. */
+    private Duration callTimeout() {
+        return longer(MIN_CALL_TIMEOUT, nodePool.addresses().size() == 1 ? time.dividedBy(2) : time);
+    }
+
+    private static Duration shorter(Duration first, Duration second) {
+        return first.compareTo(second) < 0 ? first : second;
+    }
+
+    private static Duration longer(Duration first, Duration second) {
+        return first.compareTo(second) > 0 ? first : second;
+    }
+
+    /** The calls of one attempt. It makes no further one when the race is over. */
+    private final class Attempt implements UnaryCalls.Node {
+        private final String address;
+
+        Attempt(String address) {
+            this.address = address;
+        }
+
+        @Override
+        public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
+            if (result.isDone()) {
+                return CompletableFuture.failedFuture(new CancellationException());
+            }
+            CompletableFuture<A> answer = new CompletableFuture<>();
+            CompletableFuture<A> call = calls.step(address, method, request, callTimeout());
+            Futures.whenDone(call, (value, failure) -> loop.execute(() -> Futures.forward(call, answer)));
+            return answer;
+        }
+    }
+}
