@@ -164,7 +164,7 @@ public final class GrpcClient implements MusterClient {
         events = new GrpcEventLog(
                 loop, blocking, nodePool, calls, callbacks, random, options.namespace(), this::submitWrite);
         locks = new GrpcLocks(
-                new GrpcLocks.Dependencies(loop, calls, blocking, callbacks, random, options.requestTimeout()),
+                new GrpcLocks.Dependencies(loop, calls, home, blocking, callbacks, random, options.requestTimeout()),
                 options.clientName(),
                 name -> view(LockAttempt.NAMESPACE, name, null));
         backups = new GrpcBackups(loop, blocking, nodePool, options.requestTimeout(), random);

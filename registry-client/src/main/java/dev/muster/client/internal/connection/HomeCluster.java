@@ -57,6 +57,10 @@ public final class HomeCluster {
     private final List<Listener> listeners = new ArrayList<>();
 
     private Epoch epoch = Epoch.ANY;
+    /** The id that the answers of the cluster have in their header; null until it has answered a hello. */
+    private @Nullable Long epochId;
+
+    private boolean hasMoved;
     /** Null while the streams work. */
     private @Nullable Outage outage;
 
@@ -87,6 +91,11 @@ public final class HomeCluster {
         return epoch.clusterId();
     }
 
+    /** Returns whether an answer to a unary call comes from this cluster. A client that never had one admits any cluster. */
+    public boolean admits(Header answer) {
+        return epochId == null ? !hasMoved : epochId == answer.getEpochId();
+    }
+
     /** Checks the answer to a hello. Returns the error with which the stream has to end; empty if it has reached the cluster. */
     public Optional<Error> greeted(String address, String clusterId, Header header) {
         if (!id().isEmpty() && !id().equals(clusterId)) {
@@ -103,6 +112,7 @@ public final class HomeCluster {
                 }
             });
         }
+        epochId = header.getEpochId();
         served();
         return Optional.empty();
     }
@@ -158,6 +168,8 @@ public final class HomeCluster {
     private void moveTo(Epoch next, String reason) {
         LOG.info("{}; the client registers again, and its views restart with complete lists", reason);
         epoch = next;
+        epochId = null;
+        hasMoved = true;
         listeners.forEach(listener -> listener.clusterLeft(reason));
         outage = null;
     }

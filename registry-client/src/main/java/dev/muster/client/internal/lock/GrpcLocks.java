@@ -9,6 +9,7 @@ import dev.muster.client.LockRequest;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterLock;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.internal.connection.HomeCluster;
 import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
@@ -53,6 +54,7 @@ public final class GrpcLocks {
     public record Dependencies(
             EventLoop loop,
             UnaryCalls calls,
+            HomeCluster home,
             BlockingCalls blocking,
             Executor callbacks,
             RandomGenerator random,
@@ -68,6 +70,7 @@ public final class GrpcLocks {
         this.client = client;
         this.clientName = clientName;
         this.views = views;
+        client.home().addListener(reason -> List.copyOf(held).forEach(lock -> lock.abandon(reason)));
     }
 
     public MusterLock lock(LockRequest request) {

@@ -186,7 +186,7 @@ public final class LockAttempt {
         HeldLock lock = new HeldLock(request.name(), request.ttl(), registration, client, view, held::remove);
         long deadline = Math.min(end, loop.nanoTime() + lock.remainingTime().toNanos());
         Futures.whenDone(registration.register(client.raceEnd(deadline)), (nothing, failure) -> {
-            if (failure == null && lock.isHeld() && handOver(lock)) {
+            if (failure == null && lock.isHeld() && client.home().admits(registration.epoch()) && handOver(lock)) {
                 candidate = null;
                 lock.start();
             } else {

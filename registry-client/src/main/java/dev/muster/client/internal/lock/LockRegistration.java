@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The registration that represents a lock, and its leases. Each operation is safe to repeat, and is a race between the nodes. It
  * fails with {@code LEASE_UNKNOWN} if the lock is lost. Confined to the event loop.
+ *
+ * <p>A lock belongs to the epoch that has granted its first lease. The numbers of leases and incarnations repeat in other epochs,
+ * and requests cannot name an epoch. So each attempt begins with a lookup, and continues only at a node of this epoch.
  */
 final class LockRegistration {
     private static final Logger LOG = LoggerFactory.getLogger(LockRegistration.class);
@@ -69,6 +72,9 @@ final class LockRegistration {
                         deadline,
                         node -> node.call(RegistryGrpc.getLookupMethod(), lookup(holder))
                                 .thenCompose(found -> {
+                                    if (!client.home().admits(found.getHeader())) {
+                                        throw otherCluster();
+                                    }
                                     if (found.getInstancesCount() > 0) {
                                         throw heldBy(
                                                 holder.service(),
@@ -212,11 +218,15 @@ final class LockRegistration {
     CompletableFuture<Void> end() {
         List<Long> all = List.copyOf(leases);
         long deadline = loop.nanoTime() + client.requestTimeout().toNanos();
-        return client.calls().race(deadline, node -> revoke(node, all)).exceptionally(failure -> {
-            LOG.info(
-                    "the lock {} was not released and ends with its lease: {}", holder.service(), failure.getMessage());
-            return null;
-        });
+        return client.calls()
+                .race(deadline, node -> currentHolder(node).thenCompose(current -> revoke(node, all)))
+                .exceptionally(failure -> {
+                    LOG.info(
+                            "the lock {} was not released and ends with its lease: {}",
+                            holder.service(),
+                            failure.getMessage());
+                    return null;
+                });
     }
 
     private static CompletableFuture<Void> revoke(Node node, List<Long> ending) {
@@ -240,6 +250,7 @@ final class LockRegistration {
 
     private CompletableFuture<Optional<ServiceInstance>> currentHolder(Node node) {
         return node.call(RegistryGrpc.getLookupMethod(), lookup(holder)).thenApply(found -> {
+            checkEpoch(found.getHeader());
             return found.getInstancesList().stream().findAny().map(InstanceMapper::instance);
         });
     }
