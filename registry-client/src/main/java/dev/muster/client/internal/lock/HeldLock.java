@@ -152,6 +152,13 @@ public final class HeldLock implements MusterLock {
             Futures.whenDone(
                     registration.renew(client.raceEnd(heldUntil)),
                     (sent, failure) -> renewed(sent, keptUntil == null ? failure : null));
+        } else if (view.age().compareTo(LockAttempt.MAX_VIEW_AGE) >= 0) {
+            // Nothing else tells the holder of a kept lock that it was taken away.
+            Futures.whenDone(
+                    registration.confirm(client.raceEnd(heldUntil)),
+                    (nothing, failure) -> renewed(loop.nanoTime(), failure));
+        } else {
+            renewAfter(loop.nanoTime());
         }
     }
 

@@ -14,7 +14,6 @@ import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.view.LiveView;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A waiting client follows the instance. When it disappears, the client tries after a random delay that grows with the number
  * of watches, so that few of many waiting clients try before they see the next holder.
  *
+ * <p>The view is only a hint when to try. A try asks the leader, and there is one at the beginning, one at the end of the wait,
+ * and one each second while the view is old.
+ *
  * <p>Each try has a new lease. If the try fails or comes too late, its lease is revoked: it then cannot hold the lock later.
  */
 public final class LockAttempt {
@@ -33,6 +35,14 @@ public final class LockAttempt {
     public static final String HOLDER = "holder";
     /** The metadata of the instance that says who holds the lock. */
     static final String OWNER = "owner";
+
+    /** A node that works confirms a view every 3 s. */
+    static final Duration MAX_VIEW_AGE = Duration.ofSeconds(4);
+
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    /** The time for the try at the end of the wait. It is enough for an election. */
+    private static final Duration LAST_TRY = Duration.ofSeconds(3);
 
     /** A try takes about 10 ms. The other nodes have as many watches as this one. */
     private static final Duration DELAY_PER_WATCH = Duration.ofMillis(30);
@@ -65,7 +75,6 @@ public final class LockAttempt {
 
     private EventLoop.Timer next = () -> {};
     private boolean trying;
-    private boolean triedBefore;
 
     /** The registration of the try in progress. */
     private @Nullable LockRegistration candidate;
@@ -93,7 +102,7 @@ public final class LockAttempt {
         long now = loop.nanoTime();
         long timeout = client.requestTimeout().toNanos();
         this.waitEnd = now + limited(request.maxWait()).toNanos();
-        this.end = Math.max(now + timeout, waitEnd);
+        this.end = Math.max(now + timeout, waitEnd + Math.min(timeout, LAST_TRY.toNanos()));
     }
 
     /** The key of the instance that represents a lock. */
@@ -114,7 +123,7 @@ public final class LockAttempt {
     void start() {
         Futures.whenDone(result, (lock, failure) -> loop.execute(() -> finished(lock)));
         var unused = view.onChange(list -> loop.execute(this::plan));
-        plan();
+        tryNow();
     }
 
     private void finished(@Nullable MusterLock lock) {
@@ -129,25 +138,25 @@ public final class LockAttempt {
         if (result.isDone() || trying) {
             return;
         }
-        next.cancel();
-        Optional<ServiceInstance> current = view.current().stream()
-                .flatMap(list -> list.all().stream())
-                .filter(instance -> instance.key().id().equals(HOLDER))
-                .findAny();
-        if (view.current().isEmpty()) {
-            next = loop.schedule(
-                    Duration.ofNanos(end - loop.nanoTime()),
-                    () -> result.completeExceptionally(unanswered(
-                            view.problem().map(MusterException::detail).orElse("no list"))));
-        } else if (current.isEmpty()) {
-            next = loop.schedule(triedBefore ? randomDelay() : Duration.ZERO, this::tryNow);
-            triedBefore = true;
-        } else if (remainingWait() > 0) {
-            next = loop.schedule(Duration.ofNanos(remainingWait()), this::plan);
-            triedBefore = true;
+        if (view.age().compareTo(MAX_VIEW_AGE) >= 0 || remainingWait() <= 0) {
+            after(POLL_INTERVAL, this::tryNow);
+        } else if (showsHolder()) {
+            after(MAX_VIEW_AGE.minus(view.age()), this::plan);
         } else {
-            result.completeExceptionally(LockRegistration.heldBy(request.name(), current.get(), loop));
+            after(randomDelay(), this::tryNow);
         }
+    }
+
+    /** Replaces the next step. The end of the wait does not pass without one. */
+    private void after(Duration delay, Runnable step) {
+        next.cancel();
+        next = loop.schedule(Duration.ofNanos(Math.max(0, Math.min(delay.toNanos(), remainingWait()))), step);
+    }
+
+    private boolean showsHolder() {
+        return view.current().stream()
+                .flatMap(list -> list.all().stream())
+                .anyMatch(instance -> instance.key().id().equals(HOLDER));
     }
 
     private long remainingWait() {

@@ -160,6 +160,11 @@ final class LockRegistration {
                         }));
     }
 
+    /** Asks the leader whether the registration still exists. */
+    CompletableFuture<?> confirm(long deadline) {
+        return client.calls().race(deadline, this::confirm);
+    }
+
     /**
      * Moves the registration to a new lease with this ttl, or with the nearest one that a lease can have. The incarnation stays the
      * same. After a failure the registration may be under the new lease or under an earlier one. One move at a time.
@@ -304,7 +309,7 @@ final class LockRegistration {
                 "a node of another cluster has answered (expected: endpoints of one cluster, or of its successor after a restore)");
     }
 
-    static MusterException heldBy(String lock, ServiceInstance current, EventLoop loop) {
+    private static MusterException heldBy(String lock, ServiceInstance current, EventLoop loop) {
         long seconds = Math.max(
                 0, (loop.epochMillis() - current.listing().registeredAt().toEpochMilli()) / 1_000);
         return new MusterException(
