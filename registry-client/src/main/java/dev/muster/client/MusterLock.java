@@ -43,7 +43,7 @@ public interface MusterLock extends AutoCloseable {
 
     /**
      * Adds a listener that runs once when the lock is lost, but not on {@link #close}. If it is lost already, the listener runs at
-     * once. Listeners run on the client's callback thread. That thread can be late on a busy machine, {@link #isHeld} is not.
+     * once. Each listener runs on a thread of its own. That thread can be late on a busy machine, {@link #isHeld} is not.
      *
      * @return a subscription; close it to remove the listener
      */

@@ -72,6 +72,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -164,9 +165,9 @@ public final class GrpcClient implements MusterClient {
         events = new GrpcEventLog(
                 loop, blocking, nodePool, calls, callbacks, random, options.namespace(), this::submitWrite);
         locks = new GrpcLocks(
-                new GrpcLocks.Dependencies(loop, calls, home, blocking, callbacks, random, options.requestTimeout()),
+                new GrpcLocks.Dependencies(loop, calls, home, blocking, random, options.requestTimeout()),
                 options.clientName(),
-                name -> view(LockAttempt.NAMESPACE, name, null));
+                name -> view(LockAttempt.NAMESPACE, name, null, loop::execute));
         backups = new GrpcBackups(loop, blocking, nodePool, options.requestTimeout(), random);
     }
 
@@ -342,12 +343,12 @@ public final class GrpcClient implements MusterClient {
         Objects.requireNonNull(namespace, "namespace");
         Objects.requireNonNull(service, "service");
         checkOpen();
-        return view(namespace.isEmpty() ? options.namespace() : namespace, service, diskCache);
+        return view(namespace.isEmpty() ? options.namespace() : namespace, service, diskCache, callbacks);
     }
 
-    private LiveView view(String namespace, String service, @Nullable DiskCache cache) {
+    private LiveView view(String namespace, String service, @Nullable DiskCache cache, Executor listeners) {
         LiveView view = new LiveView(
-                namespace, service, options.requestTimeout(), loop, blocking, callbacks, cache, this::removeView);
+                namespace, service, options.requestTimeout(), loop, blocking, listeners, cache, this::removeView);
         loop.execute(() -> watchStream.add(view));
         return view;
     }

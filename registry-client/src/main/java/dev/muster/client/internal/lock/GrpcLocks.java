@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -56,7 +55,6 @@ public final class GrpcLocks {
             UnaryCalls calls,
             HomeCluster home,
             BlockingCalls blocking,
-            Executor callbacks,
             RandomGenerator random,
             Duration requestTimeout) {
         /** Returns the deadline for the next race of an operation that can be repeated until {@code limit}. */
@@ -65,7 +63,7 @@ public final class GrpcLocks {
         }
     }
 
-    /** {@code views} opens a view of the service that represents a lock. */
+    /** {@code views} opens a view of the service that represents a lock. Its listeners have to run on the event loop. */
     public GrpcLocks(Dependencies client, String clientName, Function<String, LiveView> views) {
         this.client = client;
         this.clientName = clientName;

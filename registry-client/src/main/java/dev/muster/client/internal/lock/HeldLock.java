@@ -91,7 +91,7 @@ public final class HeldLock implements MusterLock {
         this.client = client;
         this.loop = client.loop();
         this.view = view;
-        this.lossListeners = new Listeners<>(loop, client.callbacks());
+        this.lossListeners = new Listeners<>(loop, task -> loop.runOnNewWorker("muster-lock-" + name, task));
         this.onEnd = onEnd;
         this.heldUntil = heldUntil(registration.grantedNanos());
     }
@@ -100,7 +100,7 @@ public final class HeldLock implements MusterLock {
     void start() {
         renewAfter(registration.grantedNanos());
         checkTime();
-        var unused = view.onChange(list -> loop.execute(() -> checkHolder(list)));
+        var unused = view.onChange(this::checkHolder);
     }
 
     @Override

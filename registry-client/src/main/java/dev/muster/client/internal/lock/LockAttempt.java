@@ -122,7 +122,7 @@ public final class LockAttempt {
 
     void start() {
         Futures.whenDone(result, (lock, failure) -> loop.execute(() -> finished(lock)));
-        var unused = view.onChange(list -> loop.execute(this::plan));
+        var unused = view.onChange(list -> plan());
         tryNow();
     }
 

@@ -147,7 +147,7 @@ final class LockRegistration {
         return client.calls()
                 .race(
                         deadline,
-                        node -> currentHolder(node).thenCompose(current -> {
+                        node -> confirm(node).thenCompose(confirmed -> {
                             long sent = loop.nanoTime();
                             return node.call(LeasesGrpc.getKeepAliveMethod(), request)
                                     .thenApply(answer -> {

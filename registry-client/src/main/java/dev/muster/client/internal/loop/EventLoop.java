@@ -39,6 +39,13 @@ public interface EventLoop {
     /** Creates a worker for tasks that may block. {@code name} is the name of its thread. */
     Worker newWorker(String name);
 
+    /** Runs a task that must not wait for any other one, on a worker of its own. */
+    default void runOnNewWorker(String name, Runnable task) {
+        Worker worker = newWorker(name);
+        worker.execute(task);
+        worker.close();
+    }
+
     /** Ends the thread after the current task. */
     void close();
 
