@@ -27,8 +27,20 @@ final class TimedLock extends AbstractSimpleLock {
         keepFor(lockConfiguration.getLockAtMostFor());
     }
 
+    /** A scheduler interrupts its threads when it stops. The lock still has to end before the process does. */
     @Override
     protected void doUnlock() {
+        boolean interrupted = Thread.interrupted();
+        try {
+            end();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void end() {
         Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - begin);
         if (rest.compareTo(SHORTEST) >= 0 && lock.isHeld()) {
             keepFor(rest);

@@ -133,6 +133,20 @@ final class MusterLockProviderTest {
         assertThat(provider.lock(report())).isEmpty();
     }
 
+    @Test
+    void interruptedThreadSetsTheShortestTime() {
+        SimpleLock lock = acquire(provider, report(LONG, Duration.ofMinutes(4)));
+
+        Thread.currentThread().interrupt();
+        try {
+            lock.unlock();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+
+        assertThat(isLocked()).isTrue();
+    }
+
     @Tag("timed")
     @Test
     void lockOfAStoppedHostEndsAfterItsShortestTime() {

@@ -48,6 +48,7 @@ public final class GrpcLocks {
     private final Set<LockAttempt> attempts = new LinkedHashSet<>();
 
     private final Set<HeldLock> held = new LinkedHashSet<>();
+    private boolean closed;
 
     /** What locks need of their client. */
     public record Dependencies(
@@ -83,9 +84,11 @@ public final class GrpcLocks {
     private LockAttempt attempt(LockRequest request) {
         LockAttempt attempt = new LockAttempt(request, holder(request), client, views.apply(request.name()), held);
         client.loop().execute(() -> {
+            if (closed) {
+                attempt.result().completeExceptionally(ErrorMapper.clientClosed());
+            }
             attempts.add(attempt);
-            Futures.whenDone(
-                    attempt.result(), (lock, failure) -> client.loop().execute(() -> attempts.remove(attempt)));
+            Futures.whenDone(attempt.ended(), (nothing, failure) -> attempts.remove(attempt));
             attempt.start();
         });
         return attempt;
@@ -103,11 +106,13 @@ public final class GrpcLocks {
      * the event loop.
      */
     public CompletableFuture<Void> closeAsync() {
+        closed = true;
         List<CompletableFuture<Void>> ends = new ArrayList<>();
         List.copyOf(elections).forEach(LockElection::end);
         List.copyOf(held).forEach(lock -> ends.add(lock.clientClosing()));
         for (LockAttempt attempt : List.copyOf(attempts)) {
             attempt.result().completeExceptionally(ErrorMapper.clientClosed());
+            ends.add(attempt.ended());
         }
         return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
     }

@@ -283,7 +283,7 @@ public final class HeldLock implements MusterLock {
 
     /** Releases the lock, unless it is kept. Completes when the client is not needed for it any more. */
     CompletableFuture<Void> clientClosing() {
-        return keptUntil == null ? closeAsync() : CompletableFuture.completedFuture(null);
+        return keptUntil == null || ended ? closeAsync() : moves;
     }
 
     /** Counts the lock as lost if its time has passed. */
@@ -300,6 +300,10 @@ public final class HeldLock implements MusterLock {
             release();
         } else {
             abandon("no node has renewed it in time");
+            // A move with an unknown outcome may have left it under a much longer lease.
+            loop.schedule(ttl.dividedBy(3), () -> {
+                var unused = registration.end();
+            });
         }
     }
 
@@ -358,7 +362,7 @@ public final class HeldLock implements MusterLock {
         nextRenewal.cancel();
         nextMove.cancel();
         view.close();
-        onEnd.accept(this);
+        Futures.whenDone(released, (nothing, failure) -> onEnd.accept(this));
         return true;
     }
 }

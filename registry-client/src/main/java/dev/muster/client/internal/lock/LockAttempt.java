@@ -79,6 +79,11 @@ public final class LockAttempt {
     /** The registration of the try in progress. */
     private @Nullable LockRegistration candidate;
 
+    /** Completes when the leases of all unsuccessful tries are revoked. */
+    private CompletableFuture<Void> undone = CompletableFuture.completedFuture(null);
+
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
     /**
      * Creates an attempt.
      *
@@ -120,6 +125,11 @@ public final class LockAttempt {
         return result;
     }
 
+    /** Completes when the attempt has a result, and has left nothing else in the registry. */
+    CompletableFuture<Void> ended() {
+        return ended;
+    }
+
     void start() {
         Futures.whenDone(result, (lock, failure) -> loop.execute(() -> finished(lock)));
         var unused = view.onChange(list -> plan());
@@ -131,6 +141,8 @@ public final class LockAttempt {
         if (lock == null) {
             view.close();
         }
+        undoTry();
+        Futures.whenDone(undone, (nothing, failure) -> ended.complete(null));
     }
 
     /** Decides when to try next. */
@@ -217,7 +229,7 @@ public final class LockAttempt {
 
     private void undoTry() {
         if (candidate != null) {
-            var unused = candidate.end();
+            undone = CompletableFuture.allOf(undone, candidate.end());
             candidate = null;
         }
     }

@@ -40,6 +40,8 @@ final class LockRegistration {
     /** The longest ttl of a lease. */
     static final Duration MAX_TTL = Duration.ofHours(1);
 
+    private static final Duration RELEASE_PAUSE = Duration.ofSeconds(1);
+
     private final ServiceInstance holder;
     private final Header epoch;
     private final long grantedNanos;
@@ -49,6 +51,8 @@ final class LockRegistration {
     /** The leases under which the registration may be, the newest one last. */
     private final List<Long> leases = new ArrayList<>();
 
+    private long longestTtlNanos;
+    private boolean ended;
     private volatile long incarnation;
 
     /** Completes when all requests to move the registration have ended, also those that have lost their race. */
@@ -102,7 +106,9 @@ final class LockRegistration {
 
     /** Whether this instance is the registration of this object. */
     boolean isThis(ServiceInstance current) {
-        return current.listing().incarnation() == incarnation;
+        // A request to move the registration creates it anew if it has been removed. That one has a later revision.
+        return current.listing().incarnation() == incarnation
+                && current.listing().createRevision() == incarnation;
     }
 
     /** Acquires the lock. Fails with {@code CONFLICT} if the registry gives it to nobody, or has given it to another process. */
@@ -219,17 +225,33 @@ final class LockRegistration {
                 .thenCompose(revoked -> confirm(node));
     }
 
-    /** Ends the registration. Completes when the registry has answered, or the request timeout has passed. */
+    /**
+     * Ends the registration for good. Completes when the registry has answered, or the request timeout has passed. The requests are
+     * then repeated until the leases have expired.
+     */
     CompletableFuture<Void> end() {
+        ended = true;
+        return release(loop.nanoTime() + longestTtlNanos);
+    }
+
+    private CompletableFuture<Void> release(long leasesEnd) {
         List<Long> all = List.copyOf(leases);
         long deadline = loop.nanoTime() + client.requestTimeout().toNanos();
         return client.calls()
                 .race(deadline, node -> currentHolder(node).thenCompose(current -> revoke(node, all)))
                 .exceptionally(failure -> {
-                    LOG.info(
-                            "the lock {} was not released and ends with its lease: {}",
-                            holder.service(),
-                            failure.getMessage());
+                    if (hasReason(failure, Reason.UNAVAILABLE)
+                            && client.home().admits(epoch)
+                            && leasesEnd - loop.nanoTime() > 0) {
+                        loop.schedule(RELEASE_PAUSE, () -> {
+                            var unused = release(leasesEnd);
+                        });
+                    } else {
+                        LOG.info(
+                                "the lock {} was not released and ends with its lease: {}",
+                                holder.service(),
+                                failure.getMessage());
+                    }
                     return null;
                 });
     }
@@ -247,7 +269,7 @@ final class LockRegistration {
 
     private CompletableFuture<Void> confirm(Node node) {
         return currentHolder(node).thenAccept(current -> {
-            if (current.filter(this::isThis).isEmpty()) {
+            if (ended || current.filter(this::isThis).isEmpty()) {
                 throw lost("it was released or taken over");
             }
         });
@@ -268,6 +290,8 @@ final class LockRegistration {
 
     private void add(GrantLeaseResponse lease) {
         leases.add(lease.getLease());
+        longestTtlNanos = Math.max(
+                longestTtlNanos, Duration.ofMillis(lease.getTtlMillis()).toNanos());
     }
 
     private long newestLease() {

@@ -6,6 +6,7 @@ import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -68,20 +69,36 @@ public final class BlockingCalls {
             return get(future, limit);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            future.cancel(false);
-            throw new MusterException(unanswered, fate, "interrupted while waiting for the registry", 0, e);
+            return giveUp(
+                    future, new MusterException(unanswered, fate, "interrupted while waiting for the registry", 0, e));
         } catch (TimeoutException e) {
-            future.cancel(false);
-            throw new MusterException(
-                    unanswered,
-                    fate,
-                    "the client could not process an answer within " + limit.toMillis()
-                            + " ms (expected: free processor time for this process, and dependent actions of the client's"
-                            + " futures that neither block nor take long)",
-                    0,
-                    e);
+            return giveUp(
+                    future,
+                    new MusterException(
+                            unanswered,
+                            fate,
+                            "the client could not process an answer within " + limit.toMillis()
+                                    + " ms (expected: free processor time for this process, and dependent actions of the client's"
+                                    + " futures that neither block nor take long)",
+                            0,
+                            e));
         } catch (ExecutionException e) {
             throw Futures.withCallerStack(e.getCause() == null ? e : e.getCause());
+        }
+    }
+
+    /**
+     * Cancels the operation and throws. If it has just ended, its outcome counts instead: the value may be a lock or a
+     * registration, which nobody else could close.
+     */
+    private static <T> T giveUp(CompletableFuture<T> future, MusterException reason) {
+        if (future.cancel(false)) {
+            throw reason;
+        }
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            throw Futures.withCallerStack(Futures.unwrap(e));
         }
     }
 
