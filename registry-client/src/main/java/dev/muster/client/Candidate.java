@@ -4,16 +4,19 @@ package dev.muster.client;
 /** Takes part in an {@link Election}. The methods are called in turn: elected, lost, elected, lost. */
 public interface Candidate {
     /**
-     * This process leads now. Runs on a thread of the election and may work there until {@link #onLost} is called.
+     * This process leads now. Runs on a thread of its own and may work there until {@link #onLost} is called. If it throws, the
+     * process resigns, and takes part again after 5 s.
      *
      * @param token the fencing token, see {@link MusterLock#token}
      */
     void onElected(long token);
 
     /**
-     * This process does not lead any more: end the work at once. Called before another process can be elected, on the client's
-     * callback thread, also while {@link #onElected} still runs. The next election begins when both methods have returned. Not
-     * called after {@link Election#close}.
+     * This process does not lead any more: end the work at once. Called before another process can be elected, on a thread of its
+     * own, also while {@link #onElected} still runs. The next election begins when both methods have returned.
+     *
+     * <p>Also called when {@link #onElected} has thrown, and when the client is closed. The lock is then released when this method
+     * has returned, or after 15 s. Not called after {@link Election#close}.
      */
     void onLost();
 }

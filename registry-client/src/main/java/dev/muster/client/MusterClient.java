@@ -304,10 +304,11 @@ public interface MusterClient extends AutoCloseable {
 
     /**
      * Closes the client. Returns unused numbers of its keyspaces, ends the session, which deregisters everything that
-     * was registered in it, closes the views and stops all threads.
+     * was registered in it, releases its locks unless they are kept, closes the views and stops all threads. If this
+     * process leads an election, {@link Candidate#onLost} runs before that lock is released.
      *
-     * <p>Waits for the registry at most for the request timeout, and only 1 s without a connection. Anything that the
-     * registry has not received by then ends when the lease of the session expires. Calling this method again has no
+     * <p>Waits at most for the request timeout, and only 1 s if the client has no open session and leads no election.
+     * Anything that the registry has not received by then ends when its lease expires. Calling this method again has no
      * effect.
      */
     @Override

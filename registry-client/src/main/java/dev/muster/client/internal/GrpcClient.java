@@ -477,9 +477,10 @@ public final class GrpcClient implements MusterClient {
 
     private void endSession() {
         registrations.clientClosed();
-        Duration timeout = session.isOpen() || options.requestTimeout().compareTo(DISCONNECTED_CLOSE_TIMEOUT) < 0
-                ? options.requestTimeout()
-                : DISCONNECTED_CLOSE_TIMEOUT;
+        Duration timeout =
+                session.isOpen() || locks.leads() || options.requestTimeout().compareTo(DISCONNECTED_CLOSE_TIMEOUT) < 0
+                        ? options.requestTimeout()
+                        : DISCONNECTED_CLOSE_TIMEOUT;
         CompletableFuture<?>[] returnedKeys = List.copyOf(openKeyspaces.values()).stream()
                 .map(PrefetchedKeys::closeAsync)
                 .toArray(CompletableFuture[]::new);

@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -42,11 +41,10 @@ public final class GrpcLocks {
     private final String clientName;
     private final Function<String, LiveView> views;
 
-    private final Set<LockElection> elections = Collections.synchronizedSet(new LinkedHashSet<>());
-
     /** This field and those below are confined to the event loop. */
-    private final Set<LockAttempt> attempts = new LinkedHashSet<>();
+    private final Set<LockElection> elections = new LinkedHashSet<>();
 
+    private final Set<LockAttempt> attempts = new LinkedHashSet<>();
     private final Set<HeldLock> held = new LinkedHashSet<>();
     private boolean closed;
 
@@ -95,10 +93,23 @@ public final class GrpcLocks {
     }
 
     public Election elect(String name, Candidate candidate) {
-        LockElection election = new LockElection(name, candidate, client.loop(), this::lockAsync, elections::remove);
-        elections.add(election);
-        election.start();
+        LockElection election = new LockElection(name, candidate, client, this::attempt, elections::remove);
+        client.loop().execute(() -> {
+            if (!closed) {
+                elections.add(election);
+                election.takePart();
+            }
+        });
         return election;
+    }
+
+    /** Whether this process holds the lock of an election. Called on the event loop. */
+    public boolean leads() {
+        return held.stream().anyMatch(this::isOfElection);
+    }
+
+    private boolean isOfElection(HeldLock lock) {
+        return elections.stream().anyMatch(election -> election.uses(lock));
     }
 
     /**
@@ -108,8 +119,8 @@ public final class GrpcLocks {
     public CompletableFuture<Void> closeAsync() {
         closed = true;
         List<CompletableFuture<Void>> ends = new ArrayList<>();
-        List.copyOf(elections).forEach(LockElection::end);
-        List.copyOf(held).forEach(lock -> ends.add(lock.clientClosing()));
+        held.stream().filter(lock -> !isOfElection(lock)).toList().forEach(lock -> ends.add(lock.clientClosing()));
+        List.copyOf(elections).forEach(election -> ends.add(election.clientClosing()));
         for (LockAttempt attempt : List.copyOf(attempts)) {
             attempt.result().completeExceptionally(ErrorMapper.clientClosed());
             ends.add(attempt.ended());

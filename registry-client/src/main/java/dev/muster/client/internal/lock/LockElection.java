@@ -4,152 +4,217 @@ package dev.muster.client.internal.lock;
 import dev.muster.client.Candidate;
 import dev.muster.client.Election;
 import dev.muster.client.LockRequest;
-import dev.muster.client.MusterLock;
+import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
-import dev.muster.client.internal.loop.Worker;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Acquires a lock again and again, and tells a candidate when it has it and when it has lost it. Thread-safe. */
-final class LockElection implements Election {
+/**
+ * Acquires a lock again and again, and tells a candidate when it has it and when it has lost it. Each call of the candidate has a
+ * thread of its own. The public methods are thread-safe, the rest is confined to the event loop.
+ */
+public final class LockElection implements Election {
     private static final Logger LOG = LoggerFactory.getLogger(LockElection.class);
 
     /** The pause after a refusal, for example for lack of a permission, or after a failure of the candidate. */
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
-    private final String name;
+    private final LockRequest request;
     private final Candidate candidate;
     private final EventLoop loop;
-    private final Function<LockRequest, CompletableFuture<MusterLock>> locks;
+    private final BlockingCalls blocking;
+    private final Executor threads;
+    private final Function<LockRequest, LockAttempt> locks;
     private final Consumer<LockElection> onEnd;
-    private final Worker executor;
 
     private volatile boolean closed;
-    private volatile @Nullable CompletableFuture<MusterLock> attempt;
-    private volatile @Nullable MusterLock lock;
-    /** The last lock for which the candidate is told that it leads. */
-    private volatile @Nullable MusterLock announced;
-    /** Confined to the event loop. */
+    private volatile @Nullable Term term;
+    private @Nullable LockAttempt attempt;
     private String lastProblem = "";
 
     LockElection(
             String name,
             Candidate candidate,
-            EventLoop loop,
-            Function<LockRequest, CompletableFuture<MusterLock>> locks,
+            GrpcLocks.Dependencies client,
+            Function<LockRequest, LockAttempt> locks,
             Consumer<LockElection> onEnd) {
-        this.name = Objects.requireNonNull(name, "name");
+        this.request = LockRequest.of(name).maxWait(ChronoUnit.FOREVER.getDuration());
         this.candidate = Objects.requireNonNull(candidate, "candidate");
-        this.loop = loop;
+        this.loop = client.loop();
+        this.blocking = client.blocking();
+        this.threads = task -> client.loop().runOnNewWorker("muster-election-" + name, task);
         this.locks = locks;
         this.onEnd = onEnd;
-        this.executor = loop.newWorker("muster-election-" + name);
-    }
-
-    void start() {
-        loop.execute(this::takePart);
     }
 
     @Override
     public String name() {
-        return name;
+        return request.name();
     }
 
     @Override
     public boolean isLeader() {
-        MusterLock current = announced;
-        return current != null && current.isHeld();
+        Term current = term;
+        return current != null && current.phase.get() == Phase.LEADING && current.lock.isHeld();
     }
 
     @Override
     public void close() {
-        end();
-        CompletableFuture<MusterLock> current = attempt;
-        if (current != null) {
-            current.cancel(false);
-        }
-        MusterLock acquired = lock;
-        if (acquired != null) {
-            acquired.close();
-        }
+        blocking.awaitClosed(closeAsync());
     }
 
-    /** Takes no further part. Does not release the lock. */
-    void end() {
+    /** Asynchronous form of {@link #close}. */
+    public CompletableFuture<Void> closeAsync() {
+        closed = true;
+        Term current = term;
+        if (current != null) {
+            current.phase.set(Phase.OVER);
+        }
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        loop.execute(() -> Futures.whenDone(end(Term::release), (nothing, failure) -> released.complete(null)));
+        return released;
+    }
+
+    /** Takes no further part. A leader is told so before its lock is released. Completes when the registry has answered. */
+    CompletableFuture<Void> clientClosing() {
+        return end(Term::resign);
+    }
+
+    /** Whether this process holds this lock for the election. */
+    boolean uses(HeldLock lock) {
+        Term current = term;
+        return current != null && current.lock == lock && lock.isHeld();
+    }
+
+    private CompletableFuture<Void> end(Function<Term, CompletableFuture<Void>> endTerm) {
         closed = true;
         onEnd.accept(this);
-        executor.close();
+        Term current = term;
+        if (current != null) {
+            return endTerm.apply(current);
+        }
+        if (attempt == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        attempt.result().cancel(false);
+        return attempt.ended();
     }
 
-    private void takePart() {
+    void takePart() {
+        term = null;
         if (closed) {
             return;
         }
-        CompletableFuture<MusterLock> next =
-                locks.apply(LockRequest.of(name).maxWait(ChronoUnit.FOREVER.getDuration()));
-        attempt = next;
-        Futures.whenDone(
-                next,
-                (acquired, failure) -> loop.execute(() -> {
-                    if (acquired != null) {
-                        elected(acquired);
-                    } else if (!closed) {
-                        refused(String.valueOf(failure));
-                    }
-                }));
+        attempt = locks.apply(request);
+        Futures.whenDone(attempt.result(), (acquired, failure) -> {
+            if (acquired instanceof HeldLock lock) {
+                lastProblem = "";
+                Term next = new Term(lock);
+                term = next;
+                next.begin();
+            } else if (!closed) {
+                refused(String.valueOf(failure));
+            }
+        });
     }
 
     private void refused(String problem) {
         if (!problem.equals(lastProblem)) {
-            LOG.warn("this process cannot take part in the election {} and tries again: {}", name, problem);
+            LOG.warn("this process cannot take part in the election {} and tries again: {}", name(), problem);
             lastProblem = problem;
         }
         loop.schedule(PAUSE, this::takePart);
     }
 
-    private void elected(MusterLock acquired) {
-        lock = acquired;
-        lastProblem = "";
-        if (closed) {
-            acquired.close();
-            return;
-        }
-        CompletableFuture<Void> lost = new CompletableFuture<>();
-        CompletableFuture<Void> work = CompletableFuture.runAsync(() -> lead(acquired, lost), executor);
-        Futures.whenDone(work, (nothing, failure) -> {
-            if (failure != null) {
-                LOG.warn("the candidate of the election {} failed; this process resigns for now", name, failure);
-                acquired.close();
-                lost.complete(null);
-            }
-        });
-        Futures.whenDone(
-                CompletableFuture.allOf(work, lost),
-                (nothing, failure) -> loop.schedule(failure == null ? Duration.ZERO : PAUSE, this::takePart));
+    private enum Phase {
+        /** The thread for the candidate has not started. */
+        ELECTED,
+        LEADING,
+        OVER
     }
 
-    /** Runs on the thread of the election, which may start late. The candidate learns nothing of a lock that is lost by then. */
-    private void lead(MusterLock acquired, CompletableFuture<Void> lost) {
-        if (!acquired.isHeld()) {
-            lost.complete(null);
-            return;
+    /** The time for which this process has one lock. */
+    private final class Term {
+        private final HeldLock lock;
+        private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.ELECTED);
+
+        /** Completes when {@link Candidate#onLost} has returned, or if it is not called. */
+        private final CompletableFuture<Void> told = new CompletableFuture<>();
+
+        Term(HeldLock lock) {
+            this.lock = lock;
         }
-        var unused = acquired.onLost(() -> {
-            try {
-                candidate.onLost();
-            } finally {
-                lost.complete(null);
+
+        void begin() {
+            var unused = lock.onLost(this::tellLoss);
+            CompletableFuture<Void> work = CompletableFuture.runAsync(this::lead, threads);
+            Futures.whenDone(work, (nothing, failure) -> {
+                if (failure != null) {
+                    LOG.warn("the candidate of the election {} failed; this process resigns for now", name(), failure);
+                    loop.execute(() -> {
+                        var unusedRelease = resign();
+                    });
+                }
+            });
+            Futures.whenDone(
+                    CompletableFuture.allOf(work, told),
+                    (nothing, failure) ->
+                            loop.schedule(failure == null ? Duration.ZERO : PAUSE, LockElection.this::takePart));
+        }
+
+        /** Runs on a thread that may start late. The candidate learns nothing of a lock that is lost by then. */
+        private void lead() {
+            if (!closed && lock.isHeld() && phase.compareAndSet(Phase.ELECTED, Phase.LEADING)) {
+                candidate.onElected(lock.token());
             }
-        });
-        announced = acquired;
-        candidate.onElected(acquired.token());
+        }
+
+        /** Runs on a thread of its own. */
+        private void tellLoss() {
+            tellLossAfter(phase.getAndSet(Phase.OVER));
+        }
+
+        private void tellLossAfter(Phase before) {
+            try {
+                if (before == Phase.LEADING) {
+                    candidate.onLost();
+                }
+            } catch (RuntimeException e) {
+                LOG.warn("the candidate of the election {} failed to end its work", name(), e);
+            } finally {
+                if (before != Phase.OVER) {
+                    told.complete(null);
+                }
+            }
+        }
+
+        /** Tells the candidate, and releases the lock when it has ended its work, or after the ttl. */
+        CompletableFuture<Void> resign() {
+            Phase before = phase.getAndSet(Phase.OVER);
+            threads.execute(() -> tellLossAfter(before));
+            if (!lock.isHeld()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            CompletableFuture<Void> stopped = told.copy();
+            EventLoop.Timer limit = loop.schedule(request.ttl(), () -> stopped.complete(null));
+            return stopped.thenCompose(nothing -> {
+                limit.cancel();
+                return release();
+            });
+        }
+
+        CompletableFuture<Void> release() {
+            return lock.closeAsync();
+        }
     }
 }

@@ -1,139 +1,144 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.lock;
 
+import static dev.muster.client.internal.Outcomes.done;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.Candidate;
-import dev.muster.client.MusterLock;
-import dev.muster.client.Subscription;
-import dev.muster.client.internal.loop.ManualEventLoop;
+import dev.muster.client.Election;
+import dev.muster.client.LockRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-/** An election whose thread starts late. */
-@Timeout(60)
-final class LockElectionTest {
-    private final ManualEventLoop loop = new ManualEventLoop();
-    private final BlockingQueue<CompletableFuture<MusterLock>> attempts = new LinkedBlockingQueue<>();
-    private final CompletableFuture<Void> threadRuns = new CompletableFuture<>();
+/** What a candidate is told, and when its lock is released. */
+final class LockElectionTest extends LockFixture {
     private final List<String> calls = new CopyOnWriteArrayList<>();
-    private final LockElection election =
-            new LockElection("billing", new RecordingCandidate(), loop, request -> attempt(), ended -> {});
+    private final CompletableFuture<Void> workEnded = new CompletableFuture<>();
+    private volatile Runnable work = () -> {};
 
-    @BeforeEach
-    void start() {
-        election.start();
+    LockElectionTest() {
+        super(1);
     }
 
     @AfterEach
-    void close() {
-        threadRuns.complete(null);
-        election.close();
-        loop.close();
+    void endWork() {
+        workEnded.complete(null);
+    }
+
+    private Election elect() {
+        Election election = muster.client.elect("billing", new Candidate() {
+            @Override
+            public void onElected(long token) {
+                calls.add("elected");
+                work.run();
+            }
+
+            @Override
+            public void onLost() {
+                calls.add("lost");
+                workEnded.join();
+            }
+        });
+        showHolders();
+        until(() -> registry.holder().isPresent());
+        settle();
+        return election;
+    }
+
+    private void awaitCalls(String... expected) {
+        until(() -> calls.equals(List.of(expected)));
     }
 
     @Test
-    void processLeadsOnlyWhenItsCandidateIsTold() throws InterruptedException {
-        grant(new FakeLock(7));
+    void processLeadsOnlyWhenItsCandidateIsTold() {
+        CompletableFuture<Void> threadsRun = muster.loop.delayWorkers();
+        Election election = elect();
         assertThat(election.isLeader()).isFalse();
 
-        threadRuns.complete(null);
+        threadsRun.complete(null);
 
-        await().until(() -> calls.equals(List.of("elected with 7 as leader")));
+        awaitCalls("elected");
         assertThat(election.isLeader()).isTrue();
     }
 
     @Test
-    void candidateLearnsNothingOfALockThatIsLostBeforeItIsTold() throws InterruptedException {
-        FakeLock lost = new FakeLock(7);
-        grant(lost);
-        lost.close();
-        threadRuns.complete(null);
+    void candidateLearnsNothingOfALockThatIsLostBeforeItIsTold() {
+        CompletableFuture<Void> threadsRun = muster.loop.delayWorkers();
+        Election election = elect();
+        stream.snapshot(watch, 9);
+        until(() -> registry.holder().isEmpty());
 
-        grant(new FakeLock(8));
+        threadsRun.complete(null);
 
-        await().until(() -> calls.equals(List.of("elected with 8 as leader")));
+        until(() -> election.isLeader() && calls.contains("elected"));
+        assertThat(calls).containsExactly("elected");
+        assertThat(registry.holder()).isPresent();
     }
 
-    private CompletableFuture<MusterLock> attempt() {
-        CompletableFuture<MusterLock> attempt = new CompletableFuture<>();
-        attempts.add(attempt);
-        return attempt;
+    @Test
+    void leaderOfAClosedClientEndsItsWorkBeforeTheLockIsReleased() {
+        Election election = elect();
+        awaitCalls("elected");
+
+        CompletableFuture<Void> closed =
+                CompletableFuture.runAsync(muster.client::close, task -> new Thread(task).start());
+
+        awaitCalls("elected", "lost");
+        assertThat(election.isLeader()).isFalse();
+        pass(Duration.ofSeconds(2), 1);
+        assertThat(registry.holder()).isPresent();
+
+        workEnded.complete(null);
+        done(closed);
+        assertThat(registry.holder()).isEmpty();
     }
 
-    /** Completes the next attempt, and waits until the event loop has seen the lock. */
-    private void grant(MusterLock lock) throws InterruptedException {
-        CompletableFuture<MusterLock> attempt = attempts.take();
-        loop.run(() -> attempt.complete(lock));
-        loop.run(() -> {});
+    @Test
+    void candidateThatThrowsEndsItsWorkBeforeTheLockIsReleased() {
+        work = () -> {
+            throw new IllegalStateException("half started");
+        };
+        elect();
+
+        awaitCalls("elected", "lost");
+        settle();
+        assertThat(registry.holder()).isPresent();
+
+        work = () -> {};
+        workEnded.complete(null);
+        until(() -> registry.holder().isEmpty());
+        until(() -> {
+            pass(Duration.ofSeconds(1), 1);
+            return calls.equals(List.of("elected", "lost", "elected"));
+        });
     }
 
-    private final class RecordingCandidate implements Candidate {
-        @Override
-        public void onElected(long token) {
-            calls.add("elected with " + token + (election.isLeader() ? " as leader" : ""));
-        }
+    @Test
+    void candidateThatNeverEndsItsWorkDoesNotKeepTheLock() {
+        work = () -> {
+            throw new IllegalStateException("half started");
+        };
+        elect();
+        awaitCalls("elected", "lost");
 
-        @Override
-        public void onLost() {
-            calls.add("lost");
-        }
+        pass(LockRequest.DEFAULT_TTL, 6);
+
+        assertThat(registry.holder()).isEmpty();
     }
 
-    /** Delays the thread of the election when that first asks for the lock. */
-    private final class FakeLock implements MusterLock {
-        private final long token;
-        private volatile boolean held = true;
+    @Test
+    void closedElectionReleasesItsLockAndTellsNothing() {
+        Election election = elect();
+        awaitCalls("elected");
 
-        FakeLock(long token) {
-            this.token = token;
-        }
+        election.close();
 
-        @Override
-        public String name() {
-            return "billing";
-        }
-
-        @Override
-        public long token() {
-            return token;
-        }
-
-        @Override
-        public boolean isHeld() {
-            if (Thread.currentThread().getName().equals("muster-election-billing")) {
-                threadRuns.join();
-            }
-            return held;
-        }
-
-        @Override
-        public Duration remainingTime() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Subscription onLost(Runnable listener) {
-            return () -> {};
-        }
-
-        @Override
-        public void keepFor(Duration time) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void close() {
-            held = false;
-        }
+        assertThat(election.isLeader()).isFalse();
+        assertThat(registry.holder()).isEmpty();
+        assertThat(calls).containsExactly("elected");
     }
 }

@@ -32,6 +32,7 @@ public final class ManualEventLoop implements EventLoop {
     private final AtomicLong now = new AtomicLong(1_000_000_000L);
     private final Map<String, ThreadWorker> workers = new ConcurrentHashMap<>();
     private volatile @Nullable Thread owner;
+    private volatile CompletableFuture<Void> workersStart = CompletableFuture.completedFuture(null);
     private long nextOrder;
 
     private static final class ScheduledTask {
@@ -94,7 +95,16 @@ public final class ManualEventLoop implements EventLoop {
     public Worker newWorker(String name) {
         ThreadWorker worker = new ThreadWorker(name);
         workers.put(name, worker);
+        if (!workersStart.isDone()) {
+            worker.execute(workersStart::join);
+        }
         return worker;
+    }
+
+    /** Workers that are created from now on run nothing before the result is completed. */
+    public CompletableFuture<Void> delayWorkers() {
+        workersStart = new CompletableFuture<>();
+        return workersStart;
     }
 
     /** Returns whether the newest worker of this name is closed and has run its last task. */
