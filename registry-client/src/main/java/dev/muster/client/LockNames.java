@@ -20,13 +20,18 @@ final class LockNames {
     static String name(String application, String key) {
         Objects.requireNonNull(application, "application");
         String name = application + "." + key;
-        if (name.length() <= MAX_CHARS && ALLOWED.matcher(name).matches()) {
+        if (isAllowed(name)) {
             return name;
         }
         String hash = hash(key);
         String readable = key.replaceAll("[^A-Za-z0-9]+", "-").replaceAll("^-", "");
         int room = Math.max(0, MAX_CHARS - application.length() - hash.length() - 2);
         return application + "." + readable.substring(0, Math.min(room, readable.length())) + "-" + hash;
+    }
+
+    /** Whether the registry accepts this name. */
+    static boolean isAllowed(String name) {
+        return name.length() <= MAX_CHARS && ALLOWED.matcher(name).matches();
     }
 
     private static String hash(String key) {

@@ -23,13 +23,18 @@ public record LockRequest(String name, Duration maxWait, Duration ttl, String ow
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException if the wait is negative, or the ttl is not between 1 s and 1 h
+     * @throws IllegalArgumentException if the name is not allowed, the wait is negative, or the ttl is not between 1 s and 1 h
      */
     public LockRequest {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(maxWait, "maxWait");
         Objects.requireNonNull(ttl, "ttl");
         Objects.requireNonNull(owner, "owner");
+        if (!LockNames.isAllowed(name)) {
+            throw new IllegalArgumentException(
+                    "name of a lock: \"" + name
+                            + "\" (expected: 1 to 128 letters, digits, '.', '_', '-', begins and ends with a letter or digit, no '..')");
+        }
         if (maxWait.isNegative()) {
             throw new IllegalArgumentException("maxWait: " + maxWait + " (expected: 0 or more)");
         }

@@ -282,7 +282,7 @@ public interface MusterClient extends AutoCloseable {
      * the candidate is told when it is elected, and when it does not lead any more. The same limits apply as to a
      * {@link MusterLock lock}.
      *
-     * @throws IllegalArgumentException if the name is empty
+     * @throws IllegalArgumentException if the name does not follow the rules for names of services
      */
     default Election elect(String name, Candidate candidate) {
         throw new UnsupportedOperationException("this implementation of MusterClient has no elections");

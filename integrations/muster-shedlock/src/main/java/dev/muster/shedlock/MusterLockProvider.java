@@ -35,10 +35,12 @@ public final class MusterLockProvider implements ExtensibleLockProvider {
      *
      * @param client the connection to the registry; the caller closes it
      * @param application the first part of the names of all locks. Instances of the same application exclude each other
+     * @throws IllegalArgumentException if the name of a lock cannot begin with {@code application}
      */
     public MusterLockProvider(MusterClient client, String application) {
         this.client = Objects.requireNonNull(client, "client");
         this.application = Objects.requireNonNull(application, "application");
+        var unused = LockRequest.of(application, "task");
     }
 
     /**

@@ -115,6 +115,13 @@ final class MusterLockProviderTest {
     }
 
     @Test
+    void impossibleNameOfAnApplicationIsRefusedAtOnce() {
+        assertThatThrownBy(() -> new MusterLockProvider(otherClient, "my app"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("my app");
+    }
+
+    @Test
     void lockEndsAfterItsLongestTimeAlthoughTheTaskRuns() {
         SimpleLock lock = acquireInTime(() -> provider.lock(report(SHORT, ZERO)));
 

@@ -63,7 +63,7 @@ public final class MusterLockRegistry implements ExpirableLockRegistry, Renewabl
     public MusterLockRegistry(MusterClient client, String application, Duration ttl) {
         this.client = Objects.requireNonNull(client, "client");
         this.application = Objects.requireNonNull(application, "application");
-        this.ttl = LockRequest.of(application).ttl(ttl).ttl();
+        this.ttl = LockRequest.of(application, "key").ttl(ttl).ttl();
     }
 
     /**
