@@ -5,12 +5,11 @@ import dev.muster.core.CommandResult;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
-import dev.muster.internal.v1.Stamp;
-import dev.muster.internal.v1.TermStarted;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListeners;
+import dev.muster.server.replica.TermStart;
 import dev.muster.v1.Result;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
@@ -114,33 +113,14 @@ final class LeadershipTracker {
         services.get().contact().beginTerm(term);
         services.get().groupCommit().open(term);
         FailoverTimings timings = services.get().failoverTimings();
-        Command started = Command.newBuilder()
-                .setStamp(Stamp.newBuilder().setNode(self.node()))
-                .setTermStarted(TermStarted.newBuilder()
-                        .setNode(self.node())
-                        .setGenesis(genesisFor(services.get().state().get()))
-                        .setSilenceMillis(timings.silenceMillis())
-                        .setElectionMillis(timings.electionMillis()))
-                .build();
+        Command started = TermStart.command(
+                self.node(), genesis, services.get().state().get(), timings.silenceMillis(), timings.electionMillis());
         var unused = services.get()
                 .groupCommit()
                 .submit(started)
                 .thenApply(CommandResult::parsed)
                 .whenComplete((result, failure) ->
                         tasks.runLeadershipChange("the start of a term", () -> onTermStarted(term, result, failure)));
-    }
-
-    /**
-     * Uses the feature level of the state, if it has one: the state of a backup keeps its level and its access rules, and the
-     * core rejects a genesis with a higher level.
-     */
-    private Genesis genesisFor(RegistryState state) {
-        return state.featureLevel() == 0
-                ? genesis
-                : genesis.toBuilder()
-                        .setFeatureLevel(state.featureLevel())
-                        .clearOperatorCertificate()
-                        .build();
     }
 
     private void onTermStarted(long term, @Nullable Result result, @Nullable Throwable failure) {

@@ -35,10 +35,11 @@ public final class TermStart {
      * core rejects a genesis with a higher level.
      */
     private static Genesis fit(Genesis genesis, RegistryState state) {
-        Genesis.Builder fitted = genesis.toBuilder();
-        if (state.featureLevel() != 0) {
-            fitted.setFeatureLevel(state.featureLevel()).clearOperatorCertificate();
-        }
-        return fitted.build();
+        return state.featureLevel() == 0
+                ? genesis
+                : genesis.toBuilder()
+                        .setFeatureLevel(state.featureLevel())
+                        .clearOperatorCertificate()
+                        .build();
     }
 }
