@@ -2,7 +2,11 @@
 package dev.muster.testing.simulation.network;
 
 import dev.muster.testing.simulation.kernel.Host;
+import io.grpc.KnownLength;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -18,6 +22,24 @@ final class Inbox {
     private boolean delivering;
     private boolean closed;
 
+    /** Without it, gRPC hands the object of the sender to the receiver, with the fields that were added in encoded form unparsed. */
+    private static final class Bytes extends ByteArrayInputStream implements KnownLength {
+        private Bytes(byte[] bytes) {
+            super(bytes);
+        }
+
+        static Bytes of(InputStream message) {
+            try {
+                return new Bytes(
+                        message instanceof KnownLength
+                                ? message.readNBytes(message.available())
+                                : message.readAllBytes());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
     Inbox(Host host, Consumer<InputStream> onMessage) {
         this.host = host;
         this.onMessage = onMessage;
@@ -31,7 +53,7 @@ final class Inbox {
     }
 
     void add(InputStream message) {
-        messages.add(message);
+        messages.add(Bytes.of(message));
         deliver();
     }
 
