@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 public final class Patience {
     /**
      * After a restore, before any other time begins. Clients follow a successor after 10 s without their cluster, and no lock is granted
-     * for 15 s.
+     * for 15 s. That pause is a lease, so it takes {@link #EXPIRY} more, and each new leader starts it again.
      */
-    public static final Duration AFTER_RESTORE = Duration.ofSeconds(16);
+    public static final Duration AFTER_RESTORE = Duration.ofSeconds(18);
 
     /**
      * Until a client has what it waits for: its instance in the list, the current list, a free lock, or the news that its lock is gone.
@@ -40,8 +40,10 @@ public final class Patience {
     static Periods calm(String client, Conditions conditions) {
         Periods calm = conditions.working().and(conditions.healthy().getOrDefault(client, Periods.of()));
         for (long restore : conditions.restores()) {
-            for (Span span : calm.within(new Span(restore, Span.OPEN)).spans()) {
-                calm = calm.minus(Periods.of(Span.after(span.from(), AFTER_RESTORE)));
+            for (Span span : calm.within(new Span(restore, Span.OPEN))
+                    .minus(conditions.elections())
+                    .spans()) {
+                calm = calm.minus(Periods.of(Span.after(span.from() - 1, AFTER_RESTORE.plusNanos(1))));
                 if (span.isLongerThan(AFTER_RESTORE)) {
                     break;
                 }

@@ -32,6 +32,11 @@ public record Conditions(
                         Math.min(listing.span().until(), epoch(listing.epoch()).until()))));
     }
 
+    /** Returns the moments at which a leader began. */
+    public Periods elections() {
+        return moments(terms.stream());
+    }
+
     /**
      * Returns when leases ran out undisturbed. A new leader starts their time again, and so can a keep-alive that the network has held
      * back until a client is healthy again.
@@ -40,7 +45,10 @@ public record Conditions(
         Stream<Long> recoveries = healthy.values().stream()
                 .flatMap(periods -> periods.spans().stream().skip(1))
                 .map(Span::from);
-        return working.minus(
-                Periods.of(Stream.concat(terms.stream(), recoveries).map(moment -> new Span(moment, moment + 1))));
+        return working.minus(elections()).minus(moments(recoveries));
+    }
+
+    private static Periods moments(Stream<Long> times) {
+        return Periods.of(times.map(time -> new Span(time - 1, time)));
     }
 }

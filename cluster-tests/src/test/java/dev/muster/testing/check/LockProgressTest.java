@@ -52,12 +52,22 @@ final class LockProgressTest {
 
     @Test
     void restoredClusterMayRefuseFreeLocksAtFirst() {
-        assertThat(check(call(Purpose.ACQUIRE, 34, 35, Result.REFUSED), restoredAt(20)))
+        assertThat(check(call(Purpose.ACQUIRE, 37, 38, Result.REFUSED), restoredAt(20)))
                 .isEmpty();
         assertOne(
-                check(call(Purpose.ACQUIRE, 36, 37, Result.REFUSED), restoredAt(20)),
+                check(call(Purpose.ACQUIRE, 38, 39, Result.REFUSED), restoredAt(20)),
                 Guarantee.FALSE_STATES,
                 "was free");
+    }
+
+    @Test
+    void newLeaderStartsThePauseAfterARestoreAgain() {
+        Conditions newLeader =
+                new Conditions(CALM.working(), CALM.healthy(), Set.of(), List.of(at(20)), List.of(at(20), at(30)));
+
+        assertThat(check(call(Purpose.ACQUIRE, 47, 48, Result.REFUSED), newLeader))
+                .isEmpty();
+        assertOne(check(call(Purpose.ACQUIRE, 48, 49, Result.REFUSED), newLeader), Guarantee.FALSE_STATES, "was free");
     }
 
     @Test

@@ -73,9 +73,9 @@ final class ProgressTest {
     void clientThatDoesNotFollowARestoreIsDetected() {
         Listing inReplacedCluster = listing(0, 1, 0, END);
 
-        assertThat(check(NEVER, restoredAt(20), inReplacedCluster, listing(1, 2, 52, END)))
+        assertThat(check(NEVER, restoredAt(20), inReplacedCluster, listing(1, 2, 54, END)))
                 .isEmpty();
-        assertOne(check(NEVER, restoredAt(20), inReplacedCluster), Guarantee.PROGRESS, "was not listed from 36");
+        assertOne(check(NEVER, restoredAt(20), inReplacedCluster), Guarantee.PROGRESS, "was not listed from 38");
     }
 
     @Test
