@@ -113,6 +113,7 @@ public final class GrpcClient implements MusterClient {
     private final Worker disk;
     private final NodePool nodePool;
     private final ConnectionMonitor monitor;
+    private final HomeCluster home;
     private final Session session;
     private final Discovery discovery;
     private final WatchStream watchStream;
@@ -140,10 +141,10 @@ public final class GrpcClient implements MusterClient {
         callbacks = loop.newWorker("muster-client-callbacks");
         disk = loop.newWorker("muster-client-disk");
         nodePool = new NodePool(options.endpoints(), connector, loop, random, this::refreshMembers);
-        calls = new UnaryCalls(loop, nodePool, options.requestTimeout(), random);
+        calls = new UnaryCalls(loop, nodePool, options.requestTimeout(), random, this::home);
         reads = new GrpcReads(options, loop, blocking, calls);
         monitor = new ConnectionMonitor(loop);
-        HomeCluster home = new HomeCluster(loop, nodePool, new ClusterSurvey(loop, calls));
+        home = new HomeCluster(loop, nodePool, new ClusterSurvey(loop, calls), monitor::hasStreams);
         session = new Session(
                 loop,
                 nodePool,
@@ -214,6 +215,10 @@ public final class GrpcClient implements MusterClient {
     @Override
     public Optional<MusterException> problem() {
         return monitor.problem();
+    }
+
+    private HomeCluster home() {
+        return home;
     }
 
     private void refreshMembers() {

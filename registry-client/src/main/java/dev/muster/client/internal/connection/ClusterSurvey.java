@@ -66,7 +66,7 @@ public final class ClusterSurvey {
 
     /** Returns the epoch of a node that has sent this cluster id and this header, with its origin if the node tells it. */
     CompletableFuture<Epoch> epoch(String address, String clusterId, Header header) {
-        Epoch epoch = new Epoch(clusterId, header.getEpochOrdinal(), null);
+        Epoch epoch = Epoch.of(clusterId, header);
         if (!epoch.isRestored()) {
             return CompletableFuture.completedFuture(epoch);
         }
@@ -74,10 +74,8 @@ public final class ClusterSurvey {
                 .thenApply(answer -> answer
                         // A host name can lead to another node for each call.
                         .filter(page -> page.getHeader().getEpochId() == header.getEpochId())
-                        .flatMap(page -> page.getEventsList().stream()
-                                .flatMap(event -> Origin.of(event, epoch.ordinal()).stream())
-                                .findFirst())
-                        .map(origin -> new Epoch(clusterId, epoch.ordinal(), origin))
+                        .flatMap(page -> Origin.of(page.getEventsList(), epoch.ordinal()))
+                        .map(epoch::withOrigin)
                         .orElse(epoch));
     }
 

@@ -5,9 +5,11 @@ import dev.muster.client.MusterException;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,8 @@ public final class ConnectionMonitor {
     /** The last failure of each stream that does not work. */
     private final Map<Stream, Failure> failures = new LinkedHashMap<>();
 
+    private final Set<Stream> needed = EnumSet.noneOf(Stream.class);
+
     private EventLoop.@Nullable Timer reportTimer;
     private long lostNanos;
     private volatile @Nullable Failure reported;
@@ -47,8 +51,14 @@ public final class ConnectionMonitor {
         return Optional.ofNullable(reported).map(Failure::exception);
     }
 
+    /** Returns whether the client has a stream, or tries to get it back. */
+    public boolean hasStreams() {
+        return !needed.isEmpty();
+    }
+
     /** Records that a stream ended, or could not be opened. */
     public void failed(Stream stream, String address, CallFailure failure) {
+        needed.add(stream);
         if (failures.isEmpty()) {
             lostNanos = loop.nanoTime();
         }
@@ -66,6 +76,7 @@ public final class ConnectionMonitor {
 
     /** Records that a node accepted the stream. */
     public void works(Stream stream, String address) {
+        needed.add(stream);
         if (remove(stream)) {
             LOG.info(
                     "the registry is reachable again at {}, after {} s",
@@ -76,6 +87,7 @@ public final class ConnectionMonitor {
 
     /** Records that the stream is not needed any more. */
     public void closed(Stream stream) {
+        needed.remove(stream);
         remove(stream);
     }
 

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,10 +29,14 @@ import org.slf4j.LoggerFactory;
  * <p>A single address may lead to a node of another cluster, so the client changes its cluster in only two cases:
  *
  * <ul>
- *   <li>All nodes report another cluster. The client then accepts any cluster.
+ *   <li>All nodes report another cluster. The client then accepts any cluster that was not replaced.
  *   <li>The streams have failed for {@link #PATIENCE}, no node of the cluster is ready, and another cluster proves to be its
  *       successor ({@link Epoch#whyNoSuccessorOf}). This needs no answer from nodes that are gone.
  * </ul>
+ *
+ * <p>The client never returns to a cluster that it knows as replaced: one that it has left for a later restore, an ancestor of its
+ * cluster, or an earlier restore than its own. Unary calls stay in the cluster of the streams. While there are no streams, they
+ * go on with the latest restore that has answered.
  */
 public final class HomeCluster {
     /** Far longer than an election, so that a failover does not move the client to a copy that runs beside its cluster. */
@@ -56,11 +61,13 @@ public final class HomeCluster {
     private final ClusterSurvey survey;
     private final List<Listener> listeners = new ArrayList<>();
 
-    private Epoch epoch = Epoch.ANY;
-    /** The id that the answers of the cluster have in their header; null until it has answered a hello. */
-    private @Nullable Long epochId;
+    private final BooleanSupplier hasStreams;
+    private final ReplacedClusters replaced = new ReplacedClusters();
 
-    private boolean hasMoved;
+    /** The cluster of the client, or the last one that it has used. */
+    private Epoch epoch = Epoch.NONE;
+    /** Whether the streams accept only the cluster of {@link #epoch}. */
+    private boolean bound;
     /** Null while the streams work. */
     private @Nullable Outage outage;
 
@@ -69,6 +76,7 @@ public final class HomeCluster {
         private final Set<String> foreignNodes = new HashSet<>();
         private long nextSurveyNanos;
         private boolean surveying;
+        private boolean surveyed;
         private boolean logged;
 
         Outage(long now) {
@@ -76,7 +84,9 @@ public final class HomeCluster {
         }
     }
 
-    public HomeCluster(EventLoop loop, NodePool nodePool, ClusterSurvey survey) {
+    /** {@code hasStreams} tells whether the client has a session or a view, working or not. */
+    public HomeCluster(EventLoop loop, NodePool nodePool, ClusterSurvey survey, BooleanSupplier hasStreams) {
+        this.hasStreams = hasStreams;
         this.loop = loop;
         this.nodePool = nodePool;
         this.survey = survey;
@@ -88,33 +98,87 @@ public final class HomeCluster {
 
     /** Returns the cluster id for a hello; empty if any cluster is accepted. */
     public String id() {
-        return epoch.clusterId();
+        return bound ? epoch.clusterId() : "";
     }
 
-    /** Returns whether an answer to a unary call comes from this cluster. A client that never had one admits any cluster. */
+    long epochId() {
+        return epoch.id();
+    }
+
+    /** Returns whether an address may lead to a cluster that the client must not use. */
+    boolean knowsOtherClusters() {
+        return !replaced.isEmpty() || (outage != null && !outage.foreignNodes.isEmpty());
+    }
+
+    /** Returns whether the client may use an answer to a unary call. The listeners may be called before this method returns. */
     public boolean admits(Header answer) {
-        return epochId == null ? !hasMoved : epochId == answer.getEpochId();
+        return admits(Epoch.of("", answer));
+    }
+
+    /** Like {@link #admits(Header)}. Asks the node for the origin of a restore that the client has not met before. */
+    boolean admits(String address, Epoch answering) {
+        long before = epoch.id();
+        boolean admitted = admits(answering);
+        if (epoch.id() != before && epoch.isRestored()) {
+            Futures.whenDone(survey.servingNodes(List.of(address)), (nodes, never) -> {
+                if (nodes != null) {
+                    nodes.forEach(node -> learnOrigin(node.epoch(), Epoch.NONE));
+                }
+            });
+        }
+        return admitted;
+    }
+
+    private boolean admits(Epoch answering) {
+        if (answering.id() == epoch.id()) {
+            return true;
+        }
+        if (isReplaced(answering) || (bound && hasStreams.getAsBoolean())) {
+            return false;
+        }
+        if (answering.isAbove(epoch)) {
+            String left = id();
+            adopt(answering);
+            if (bound) {
+                leave("a later restore than cluster " + left + " has answered", false);
+            }
+        }
+        return true;
     }
 
     /** Checks the answer to a hello. Returns the error with which the stream has to end; empty if it has reached the cluster. */
     public Optional<Error> greeted(String address, String clusterId, Header header) {
-        if (!id().isEmpty() && !id().equals(clusterId)) {
+        Epoch greeting = Epoch.of(clusterId, header);
+        if (bound ? !id().equals(clusterId) : !mayBind(greeting)) {
+            String expected = bound ? id() : "one that no restore has replaced";
             return Optional.of(ErrorMapper.error(
                     Reason.REASON_WRONG_CLUSTER,
-                    "cluster at " + address + ": " + clusterId + " (expected: " + id() + ")"));
+                    "cluster at " + address + ": " + clusterId + " (expected: " + expected + ")"));
         }
-        if (id().isEmpty()) {
-            epoch = new Epoch(clusterId, header.getEpochOrdinal(), null);
-            // The origin identifies a repetition of the restore, when this cluster can no longer be asked.
-            Futures.whenDone(survey.epoch(address, clusterId, header), (known, failure) -> {
-                if (known != null && id().equals(clusterId)) {
-                    epoch = known;
-                }
-            });
+        Epoch previous = epoch;
+        if (!bound) {
+            adopt(greeting);
+            bound = true;
         }
-        epochId = header.getEpochId();
+        if (epoch.origin() == null) {
+            // The origin identifies other restores, when this cluster can no longer be asked.
+            Futures.whenDone(
+                    survey.epoch(address, clusterId, header), (known, failure) -> learnOrigin(known, previous));
+        }
         served();
         return Optional.empty();
+    }
+
+    /** Until a stream has named the cluster of an answer, a lower epoch may be its origin. */
+    private boolean mayBind(Epoch greeting) {
+        return !isReplaced(greeting) && !(epoch.clusterId().isEmpty() && epoch.isAbove(greeting));
+    }
+
+    private void learnOrigin(@Nullable Epoch known, Epoch previous) {
+        if (known != null && known.origin() != null && known.id() == epoch.id()) {
+            epoch = known;
+            recordReplacement(previous);
+        }
     }
 
     /** Records that the cluster has answered. */
@@ -132,12 +196,14 @@ public final class HomeCluster {
             return;
         }
         current.foreignNodes.add(address);
-        if (current.foreignNodes.containsAll(nodePool.addresses())) {
-            moveTo(Epoch.ANY, "no node belongs to cluster " + id() + " any more");
-        } else if (!current.surveying && loop.nanoTime() - current.nextSurveyNanos >= 0) {
+        boolean due = loop.nanoTime() - current.nextSurveyNanos >= 0;
+        if (isAllForeign(current) && bound && replaced.isEmpty()) {
+            leave("no node belongs to cluster " + id() + " any more", false);
+        } else if (!current.surveying && (due || (isAllForeign(current) && !current.surveyed))) {
             current.surveying = true;
             Futures.whenDone(survey.servingNodes(nodePool.addresses()), (nodes, never) -> {
                 current.surveying = false;
+                current.surveyed = true;
                 current.nextSurveyNanos = loop.nanoTime() + SURVEY_PAUSE.toNanos();
                 if (nodes != null && current == outage) {
                     surveyed(current, nodes);
@@ -146,39 +212,67 @@ public final class HomeCluster {
         }
     }
 
+    private boolean isAllForeign(Outage current) {
+        return current.foreignNodes.containsAll(nodePool.addresses());
+    }
+
+    private boolean isReplaced(Epoch other) {
+        return replaced.contains(other) || epoch.isLaterByClockThan(other) || epoch.isLaterRestoreOf(other);
+    }
+
     private void surveyed(Outage current, List<ServingNode> nodes) {
-        if (nodes.isEmpty()
-                || nodes.stream().anyMatch(node -> node.epoch().clusterId().equals(id()))) {
+        if (nodes.isEmpty() || nodes.stream().anyMatch(node -> node.epoch().id() == epoch.id())) {
             return;
         }
-        // All clients that see the same successors choose the same one.
+        // All clients that see the same clusters choose the same one.
         nodes.stream()
-                .filter(node -> node.epoch().whyNoSuccessorOf(epoch).isEmpty())
-                .max(Comparator.comparing(ServingNode::epoch, Epoch.BY_AGE))
+                .filter(node -> !isReplaced(node.epoch()))
+                .filter(node -> isSuccessor(node) || isAllForeign(current))
+                .max(Comparator.comparing(this::isSuccessor).thenComparing(ServingNode::epoch, Epoch.BY_AGE))
                 .ifPresentOrElse(this::follow, () -> report(current, nodes.get(0)));
     }
 
-    private void follow(ServingNode successor) {
-        moveTo(
-                successor.epoch(),
-                "cluster " + successor.epoch().clusterId() + " at " + successor.address() + " succeeds cluster "
-                        + id());
+    private boolean isSuccessor(ServingNode node) {
+        return node.epoch().whyNoSuccessorOf(epoch).isEmpty();
     }
 
-    private void moveTo(Epoch next, String reason) {
-        LOG.info("{}; the client registers again, and its views restart with complete lists", reason);
+    private void follow(ServingNode next) {
+        String reason = "cluster " + next.epoch().clusterId() + " at " + next.address()
+                + (isSuccessor(next) ? " succeeds cluster " : " serves instead of cluster ") + epoch.clusterId();
+        adopt(next.epoch());
+        leave(reason, true);
+    }
+
+    private void adopt(Epoch next) {
+        Epoch previous = epoch;
         epoch = next;
-        epochId = null;
-        hasMoved = true;
+        recordReplacement(previous);
+    }
+
+    /** A cluster that was left for an empty one, or for another installation, may come back. */
+    private void recordReplacement(Epoch previous) {
+        if (epoch.id() != previous.id() && (epoch.isAbove(previous) || epoch.isLaterRestoreOf(previous))) {
+            replaced.add(previous);
+        }
+        replaced.addAncestorsOf(epoch);
+    }
+
+    /** Restarts the streams: in the cluster of {@link #epoch} if {@code bind} is set, otherwise in the first one that answers. */
+    private void leave(String reason, boolean bind) {
+        LOG.info("{}; the client registers again, and its views restart with complete lists", reason);
+        bound = bind;
         listeners.forEach(listener -> listener.clusterLeft(reason));
         outage = null;
     }
 
     private void report(Outage current, ServingNode other) {
-        String detail = "no node of cluster " + id() + " (epoch " + epoch.ordinal() + ") serves, and cluster "
-                + other.epoch().clusterId() + " at " + other.address() + " "
-                + other.epoch().whyNoSuccessorOf(epoch).orElseThrow()
-                + "; start the cluster or restore its backup, or restart this process to use the other cluster";
+        String detail =
+                "no node of cluster " + epoch.clusterId() + " (epoch " + epoch.ordinal() + ") serves, and cluster "
+                        + other.epoch().clusterId() + " at " + other.address() + " "
+                        + (replaced.contains(other.epoch())
+                                ? "was replaced by a restore"
+                                : other.epoch().whyNoSuccessorOf(epoch).orElse("is an earlier restore"))
+                        + "; start the cluster or restore its backup, or restart this process to use the other cluster";
         if (!current.logged) {
             current.logged = true;
             LOG.warn("{}", detail);

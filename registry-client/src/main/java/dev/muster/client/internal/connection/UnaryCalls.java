@@ -8,7 +8,9 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Reason;
+import dev.muster.v1.StatusRequest;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
@@ -18,7 +20,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Unary calls: reads, administration, and writes outside the session.
  *
  * <p>A read is tried at one node after the other until the request timeout. Any other call is repeated only if the
- * previous attempt was certainly not executed. Thread-safe.
+ * previous attempt was certainly not executed. Unless the caller names the node, a node outside of the {@link HomeCluster}
+ * counts as one that has failed. Thread-safe.
  */
 public final class UnaryCalls {
     /**
@@ -39,6 +44,7 @@ public final class UnaryCalls {
     private final NodePool nodePool;
     private final Duration timeout;
     private final RandomGenerator random;
+    private final AnswerGuard guard;
 
     /** This field and those below are confined to the event loop. */
     private final Set<Call<?, ?>> activeCalls = new LinkedHashSet<>();
@@ -52,7 +58,9 @@ public final class UnaryCalls {
         <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request);
     }
 
-    public UnaryCalls(EventLoop loop, NodePool nodePool, Duration timeout, RandomGenerator random) {
+    public UnaryCalls(
+            EventLoop loop, NodePool nodePool, Duration timeout, RandomGenerator random, Supplier<HomeCluster> home) {
+        this.guard = new AnswerGuard(home, nodePool);
         this.loop = loop;
         this.nodePool = nodePool;
         this.timeout = timeout;
@@ -184,10 +192,59 @@ public final class UnaryCalls {
                 return;
             }
             address = fixedAddress == null ? nodePool.readAddress() : fixedAddress;
-            CallOptions options = CallOptions.DEFAULT.withDeadline(loop.deadlineAfter(remainingTime()));
+            if (fixedAddress == null && guard.doubts(address)) {
+                checkNode();
+            } else {
+                sendRequest();
+            }
+        }
+
+        private void checkNode() {
+            Duration remaining = remainingTime();
+            send(
+                    ClusterGrpc.getStatusMethod(),
+                    StatusRequest.getDefaultInstance(),
+                    attemptTimeout().compareTo(remaining) < 0 ? attemptTimeout() : remaining,
+                    new ResponseObserver<>(
+                            status -> loop.execute(() -> {
+                                if (!guard.admits(address, status)) {
+                                    otherClusterAnswered(Reason.REASON_UNAVAILABLE);
+                                } else if (!answer.isDone()) {
+                                    sendRequest();
+                                }
+                            }),
+                            // The request itself has not been sent.
+                            failure -> attemptFailed(new CallFailure(
+                                    failure.error(), failure.answered(), false, failure.certificateRefused()))));
+        }
+
+        private void sendRequest() {
+            Consumer<R> answered =
+                    fixedAddress == null ? response -> loop.execute(() -> check(response)) : answer::complete;
+            send(method, request, remainingTime(), new ResponseObserver<>(answered, this::attemptFailed));
+        }
+
+        private void check(R response) {
+            if (guard.admits(address, response)) {
+                answer.complete(response);
+            } else {
+                // The write was executed in a cluster that the client may still follow.
+                otherClusterAnswered(read ? Reason.REASON_UNAVAILABLE : Reason.REASON_UNKNOWN_OUTCOME);
+            }
+        }
+
+        private void otherClusterAnswered(Reason reason) {
+            nodePool.requestRefused(address);
+            String message =
+                    "the node at " + address + " belongs to a cluster that was replaced, or to another one than the"
+                            + " session and the views of this client; start the nodes of its cluster, or restart this process";
+            attemptFailed(new CallFailure(ErrorMapper.error(reason, message), true, true));
+        }
+
+        private <S, A> void send(MethodDescriptor<S, A> called, S message, Duration limit, StreamObserver<A> observer) {
+            CallOptions options = CallOptions.DEFAULT.withDeadline(loop.deadlineAfter(limit));
             try {
-                ClientCalls.asyncUnaryCall(
-                        nodePool.channel(address).newCall(method, options), request, new ResponseObserver());
+                ClientCalls.asyncUnaryCall(nodePool.channel(address).newCall(called, options), message, observer);
             } catch (IllegalArgumentException e) {
                 answer.completeExceptionally(new MusterException(
                         MusterException.Reason.INVALID,
@@ -219,6 +276,7 @@ public final class UnaryCalls {
                     nodePool.requestRefused(address);
                 }
             } else {
+                guard.connectionFailed(address);
                 nodePool.connectionFailed(address, failure);
             }
             Duration pause = pause(failure);
@@ -270,21 +328,29 @@ public final class UnaryCalls {
                                     fate,
                                     failure.describe(address)));
         }
+    }
 
-        /** Runs on gRPC's thread. */
-        private final class ResponseObserver implements StreamObserver<R> {
-            @Override
-            public void onNext(R response) {
-                answer.complete(response);
-            }
+    /** Passes a response on in gRPC's thread, and a failure on the event loop. */
+    private final class ResponseObserver<A> implements StreamObserver<A> {
+        private final Consumer<A> answered;
+        private final Consumer<CallFailure> failed;
 
-            @Override
-            public void onError(Throwable thrown) {
-                loop.execute(() -> attemptFailed(ErrorMapper.callFailure(thrown)));
-            }
-
-            @Override
-            public void onCompleted() {}
+        ResponseObserver(Consumer<A> answered, Consumer<CallFailure> failed) {
+            this.answered = answered;
+            this.failed = failed;
         }
+
+        @Override
+        public void onNext(A response) {
+            answered.accept(response);
+        }
+
+        @Override
+        public void onError(Throwable thrown) {
+            loop.execute(() -> failed.accept(ErrorMapper.callFailure(thrown)));
+        }
+
+        @Override
+        public void onCompleted() {}
     }
 }

@@ -10,6 +10,7 @@ import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.Header;
 import dev.muster.v1.ListEventsResponse;
+import dev.muster.v1.LookupResponse;
 import dev.muster.v1.Reason;
 import dev.muster.v1.ServerFrame;
 import dev.muster.v1.StatusResponse;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A cluster of one node that accepts the streams that name it, or no cluster. It lists one instance, whose id is that of the
@@ -31,10 +33,15 @@ final class FakeCluster implements AutoCloseable {
     /** How often a client has asked for the event of the restore. */
     final AtomicInteger originRequests = new AtomicInteger();
 
+    final AtomicInteger statusRequests = new AtomicInteger();
+    final AtomicInteger lookups = new AtomicInteger();
+
     /** Whether the node has a quorum. */
     volatile boolean ready = true;
     /** Whether the node ends all streams, whatever its status says. */
     boolean refusesStreams;
+    /** The reason with which it ends them. */
+    Reason refusal = Reason.REASON_UNAVAILABLE;
     /** The number of writes that the cluster has accepted. */
     int writes;
 
@@ -49,16 +56,28 @@ final class FakeCluster implements AutoCloseable {
 
     /** Creates a cluster that has no event of its restore. */
     FakeCluster(String id, long ordinal) {
+        this(id, ordinal, 0);
+    }
+
+    private FakeCluster(String id, long ordinal, long revision) {
         this.id = id;
         header = Header.newBuilder()
                 .setEpochId(id.hashCode())
                 .setEpochOrdinal(ordinal)
+                .setRevision(revision)
                 .build();
-        node.status = request -> StatusResponse.newBuilder()
-                .setHeader(header)
-                .setClusterId(id)
-                .setReady(ready)
-                .build();
+        node.lookup = request -> {
+            lookups.incrementAndGet();
+            return LookupResponse.newBuilder().setHeader(header).build();
+        };
+        node.status = request -> {
+            statusRequests.incrementAndGet();
+            return StatusResponse.newBuilder()
+                    .setHeader(header)
+                    .setClusterId(id)
+                    .setReady(ready)
+                    .build();
+        };
         node.listEvents =
                 request -> ListEventsResponse.newBuilder().setHeader(header).build();
     }
@@ -68,8 +87,22 @@ final class FakeCluster implements AutoCloseable {
         this(id, ordinal);
         // A backup contains the events of earlier restores.
         List<Event> restores = LongStream.rangeClosed(2, ordinal)
-                .mapToObj(each -> each == ordinal ? restored(each, origin, timeMillis) : restored(each, "older", 1))
+                .mapToObj(each ->
+                        each == ordinal ? restored(each, origin, timeMillis) : restored(each, "before-" + origin, 1))
                 .toList();
+        list(restores);
+    }
+
+    /** Creates a cluster that was restored at feature level 4 at this time of day 700, with these ancestors, the oldest first. */
+    static FakeCluster restoredAt(long millisOfDay, String id, String... ancestors) {
+        FakeCluster cluster = new FakeCluster(id, 700, 10_000_000_000L + millisOfDay * 1_000);
+        cluster.list(Stream.of(ancestors)
+                .map(ancestor -> restored(700, ancestor, millisOfDay))
+                .toList());
+        return cluster;
+    }
+
+    private void list(List<Event> restores) {
         node.listEvents = request -> {
             originRequests.incrementAndGet();
             return ListEventsResponse.newBuilder()
@@ -100,7 +133,7 @@ final class FakeCluster implements AutoCloseable {
 
     private void serve(FakeSession session) {
         if (refusesStreams) {
-            end(session, Reason.REASON_UNAVAILABLE);
+            end(session, refusal);
             return;
         }
         if (session.hasHello()) {
@@ -119,7 +152,7 @@ final class FakeCluster implements AutoCloseable {
 
     private void serve(FakeWatch watch) {
         if (refusesStreams) {
-            end(watch, Reason.REASON_UNAVAILABLE);
+            end(watch, refusal);
             return;
         }
         if (watch.hasHello()) {

@@ -4,6 +4,9 @@ package dev.muster.client.internal.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.Change;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException;
 import dev.muster.client.Registration;
 import dev.muster.client.Registration.State;
@@ -11,12 +14,16 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.TestClient;
+import dev.muster.v1.Reason;
+import dev.muster.v1.RegisterResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -125,7 +132,7 @@ class SuccessorTest {
 
     @Test
     void earlierEpochIsReported() {
-        assertReported(new FakeCluster("c", 3, "b", 200), new FakeCluster("b", 2, "a", 100), "has the earlier epoch 2");
+        assertReported(new FakeCluster("c", 3, "b", 200), new FakeCluster("x", 2, "a", 100), "has the earlier epoch 2");
     }
 
     @Test
@@ -160,6 +167,101 @@ class SuccessorTest {
         runUntil(() -> copy.originRequests.get() >= 3);
         assertThat(copy.writes).isZero();
         assertThat(listed()).containsExactly("a");
+    }
+
+    @Test
+    void clusterThatIsTwoRestoresAheadIsFollowed() {
+        FakeCluster lost = new FakeCluster("a");
+        FakeCluster third = FakeCluster.restoredAt(200, "c", "a", "b");
+        start(lost, third);
+
+        lost.node.kill();
+
+        assertFollows(third);
+    }
+
+    @Test
+    void laterRestoreOfAnOlderBackupOnTheSameDayIsFollowed() {
+        FakeCluster lost = FakeCluster.restoredAt(200, "c", "a", "b");
+        FakeCluster latest = FakeCluster.restoredAt(300, "d", "a");
+        start(lost, FakeCluster.restoredAt(100, "b", "a"), latest);
+
+        lost.node.kill();
+
+        assertFollows(latest);
+    }
+
+    @Test
+    void streamsDoNotReturnWhenAllEndpointsLeadToReplacedClusters() {
+        FakeCluster first = new FakeCluster("a");
+        FakeCluster successor = takeOver(first);
+        int writes = first.writes;
+
+        // The address of the successor now leads to another cluster, which has no quorum.
+        successor.ready = false;
+        successor.refusesStreams = true;
+        successor.refusal = Reason.REASON_WRONG_CLUSTER;
+
+        runUntil(() -> first.writes > writes || isReported("was replaced by a restore"));
+        assertThat(first.writes).isEqualTo(writes);
+        assertThat(listed()).containsExactly(successor.id);
+    }
+
+    @Test
+    void replacedClusterGetsNoWriteAndAnswersNoLookup() {
+        FakeCluster first = new FakeCluster("a");
+        AtomicInteger received = new AtomicInteger();
+        first.node.register = request -> {
+            received.incrementAndGet();
+            return RegisterResponse.getDefaultInstance();
+        };
+        FakeCluster successor = takeOver(first);
+        successor.node.kill();
+        first.statusRequests.set(0);
+
+        CompletableFuture<?> write = muster.client.writeDirectAsync(Change.register(TestClient.instance("p2")));
+        CompletableFuture<?> lookup = muster.client.lookupAsync(LookupQuery.of("payments"));
+
+        serveUntil(() -> write.isDone() || first.statusRequests.get() > 10);
+        assertThat(received).hasValue(0);
+        assertThat(write).isNotCompleted();
+        assertThat(lookup).isNotCompleted();
+    }
+
+    @Test
+    void lookupsWithoutStreamsStayWithTheLaterOfTwoRestoresOfOneDay() {
+        FakeCluster earlier = FakeCluster.restoredAt(100, "b", "a");
+        FakeCluster later = FakeCluster.restoredAt(200, "c", "a");
+        clusters = List.of(later, earlier);
+        muster = TestClient.withoutDiscovery(
+                TestClient.LONG_TIMEOUT, List.of(later.node.address(), earlier.node.address()));
+        long laterId = muster.client.lookup("payments").position().epochId();
+        later.node.kill();
+
+        CompletableFuture<LookupResult> lookup = muster.client.lookupAsync(LookupQuery.of("payments"));
+        serveUntil(() -> lookup.isDone() || earlier.lookups.get() + earlier.statusRequests.get() > 1);
+        later.node.restart();
+        muster.loop.advance(NodePool.AVOID_TIME);
+
+        serveUntil(lookup::isDone);
+        assertThat(lookup.join().position().epochId()).isEqualTo(laterId);
+    }
+
+    /** Moves the client from the cluster to its successor, and starts the replaced cluster again. */
+    private FakeCluster takeOver(FakeCluster first) {
+        FakeCluster successor = FakeCluster.restoredAt(100, "b", first.id);
+        start(first, successor);
+        first.node.kill();
+        assertFollows(successor);
+        first.node.restart();
+        return successor;
+    }
+
+    private boolean isReported(String why) {
+        return registration
+                .problem()
+                .filter(problem -> problem.detail().contains(why))
+                .isPresent();
     }
 
     private void assertFollows(FakeCluster successor) {

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import dev.muster.v1.Header;
+import dev.muster.v1.StatusResponse;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Keeps unary calls in the {@link HomeCluster}. Their requests name no cluster, so the client has to check the answers. That is too
+ * late for a write, and an error has no header. Therefore a client that knows of other clusters asks a node for its status before
+ * the first call to it, and again after each failure of the connection. Confined to the event loop.
+ */
+final class AnswerGuard {
+    private final Supplier<HomeCluster> home;
+    private final NodePool nodePool;
+
+    /** The nodes whose last answer was admitted. */
+    private final Set<String> admittedNodes = new HashSet<>();
+
+    private long admittedEpoch;
+
+    AnswerGuard(Supplier<HomeCluster> home, NodePool nodePool) {
+        this.home = home;
+        this.nodePool = nodePool;
+    }
+
+    /** Returns whether the node has to show its status before it gets a request. */
+    boolean doubts(String address) {
+        return home.get().knowsOtherClusters()
+                && !(admittedEpoch == home.get().epochId() && admittedNodes.contains(address));
+    }
+
+    /** Returns whether the client may use this answer of the node. An answer without an epoch proves nothing, and passes. */
+    boolean admits(String address, Object answer) {
+        Header header = header(answer);
+        if (header.getEpochId() == 0) {
+            return true;
+        }
+        String clusterId = answer instanceof StatusResponse status ? status.getClusterId() : "";
+        if (!home.get().admits(address, Epoch.of(clusterId, header))) {
+            admittedNodes.remove(address);
+            return false;
+        }
+        if (admittedEpoch != header.getEpochId()) {
+            admittedEpoch = header.getEpochId();
+            admittedNodes.clear();
+        }
+        if (admittedNodes.add(address)) {
+            admittedNodes.retainAll(nodePool.addresses());
+        }
+        return true;
+    }
+
+    /** Records that the connection has failed. The next one may lead to another node. */
+    void connectionFailed(String address) {
+        admittedNodes.remove(address);
+    }
+
+    private static Header header(Object answer) {
+        if (answer instanceof Message message) {
+            FieldDescriptor field = message.getDescriptorForType().findFieldByName("header");
+            if (field != null && message.getField(field) instanceof Header header) {
+                return header;
+            }
+        }
+        return Header.getDefaultInstance();
+    }
+}
