@@ -78,7 +78,7 @@ final class Candidacy implements Candidate {
             return;
         }
         process.note(Occurrence.LEADERSHIP_LOST, name);
-        endLeadership(failed ? End.LEFT : End.LOST);
+        endLeadership(failed || process.isClosed() ? End.LEFT : End.LOST);
         if (slow) {
             process.note(Occurrence.CANDIDATE_SLOW, name);
             process.keepBusy(SLOW_END);

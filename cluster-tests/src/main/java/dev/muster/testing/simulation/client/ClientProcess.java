@@ -98,6 +98,10 @@ final class ClientProcess {
         host.onKill(action);
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     boolean isKilled() {
         return host.isKilled();
     }

@@ -65,10 +65,12 @@ final class Contender {
                     process.stage.observations.beginLockCall(process.name(), lock.name(), Purpose.KEEP, process.now());
             CompletableFuture<?> answer = lock.keepForAsync(time);
             process.when(answer, (done, failure) -> {
-                if (failure != null) {
+                if (answer.isCancelled() || process.isClosed()) {
+                    call.accept(Result.ABANDONED);
+                } else if (failure != null) {
                     call.accept(failure.reason() == Reason.LEASE_UNKNOWN ? Result.REFUSED : Result.FAILED);
                     process.trace("cannot keep " + lock.name() + ": " + failure.getMessage());
-                } else if (!answer.isCancelled()) {
+                } else {
                     call.accept(Result.DONE);
                     process.note(Occurrence.LOCK_KEPT, lock.name());
                 }
@@ -166,7 +168,7 @@ final class Contender {
                 work.accept(new Held((HeldLock) lock, request.ttl()));
                 return;
             }
-            if (failure == null) {
+            if (failure == null || process.isClosed()) {
                 call.accept(Result.ABANDONED);
                 process.note(Occurrence.LOCK_CANCELLED, name);
             } else {
