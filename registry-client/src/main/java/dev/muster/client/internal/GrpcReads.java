@@ -71,6 +71,19 @@ final class GrpcReads {
                                 MusterException.Fate.NOT_APPLIED,
                                 "no list of " + service + " within " + timeout.toMillis() + " ms")));
         Futures.whenDone(read.answer(), (answer, failure) -> timer.cancel());
+        if (timeout.compareTo(options.requestTimeout()) < 0) {
+            askOtherNodesSoon(timeout, read);
+        }
+    }
+
+    /** The attempt at a hanging node can last longer than a short timeout. Only the first attempt reports failures. */
+    private void askOtherNodesSoon(Duration timeout, PendingRead read) {
+        long deadline = loop.nanoTime() + timeout.toNanos();
+        EventLoop.Timer timer = loop.schedule(timeout.dividedBy(4), () -> {
+            var unused = calls.race(deadline, node -> node.call(LOOKUP, read.request()))
+                    .thenAccept(read.answer()::complete);
+        });
+        Futures.whenDone(read.answer(), (answer, failure) -> timer.cancel());
     }
 
     void lookupAtAnyNode(PendingRead read) {

@@ -40,6 +40,8 @@ public final class UnaryCalls {
      */
     private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(100);
 
+    private static final Duration RECENTLY = Duration.ofSeconds(1);
+
     private final EventLoop loop;
     private final NodePool nodePool;
     private final Duration timeout;
@@ -50,6 +52,9 @@ public final class UnaryCalls {
     private final Set<Call<?, ?>> activeCalls = new LinkedHashSet<>();
 
     private final Set<CompletableFuture<?>> races = new LinkedHashSet<>();
+    private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
+    private String answeredAddress = "";
+    private long answeredNanos;
     private boolean closed;
 
     /** The node of one attempt of a {@link #race}. */
@@ -85,7 +90,24 @@ public final class UnaryCalls {
 
     /** Writes to any node, and to another one only if the first has certainly not executed the request. */
     public <Q, R> CompletableFuture<R> write(MethodDescriptor<Q, R> method, Q request) {
-        return start(new Call<>(method, request, false, null, loop.nanoTime() + timeout.toNanos()));
+        Call<Q, R> call = new Call<>(method, request, false, null, loop.nanoTime() + timeout.toNanos());
+        loop.execute(() -> Futures.whenDone(selectAnsweringNode(), (status, failure) -> call.run()));
+        return call.answer;
+    }
+
+    /** A write cannot leave a node that hangs, so it is sent to one that has just answered, if there is a choice. */
+    private CompletableFuture<?> selectAnsweringNode() {
+        boolean hasAnswered =
+                nodePool.readAddress().equals(answeredAddress) && loop.nanoTime() - answeredNanos < RECENTLY.toNanos();
+        if (hasAnswered || nodePool.addresses().size() == 1) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (probe.isDone()) {
+            probe = race(
+                    loop.nanoTime() + timeout.toNanos() / 2,
+                    node -> node.call(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
+        }
+        return probe;
     }
 
     /** Reads from the node at this address, with one attempt. */
@@ -171,6 +193,8 @@ public final class UnaryCalls {
                         activeCalls.remove(this);
                         if (value != null) {
                             nodePool.answered(address);
+                            answeredAddress = address;
+                            answeredNanos = loop.nanoTime();
                         }
                     }));
             attempt();
