@@ -255,10 +255,11 @@ public interface MusterClient extends AutoCloseable {
      * Acquires a lock, which only one process can hold at a time. Two calls in the same process compete like two processes. The
      * caller needs the permissions REGISTER and READ for the name in the namespace {@code locks}.
      *
-     * <p>Read {@link MusterLock} before you protect anything with a lock.
+     * <p>Read {@link MusterLock} before you protect anything with a lock. A call that throws holds nothing. If the lock arrives
+     * together with an interrupt, the call returns it, and the thread stays interrupted.
      *
      * @throws MusterException if another process still holds the lock after the wait ({@link MusterException.Reason#CONFLICT}), if
-     *     the registry refuses the request, or if no node can answer within the wait or the request timeout, whichever is longer
+     *     the registry refuses the request, or if no node can answer within the request timeout and up to 3 s after the wait
      */
     default MusterLock lock(LockRequest request) {
         throw new UnsupportedOperationException("this implementation of MusterClient has no locks");

@@ -42,8 +42,9 @@ public interface MusterLock extends AutoCloseable {
     Duration remainingTime();
 
     /**
-     * Adds a listener that runs once when the lock is lost, but not on {@link #close}. If it is lost already, the listener runs at
-     * once. Each listener runs on a thread of its own. That thread can be late on a busy machine, {@link #isHeld} is not.
+     * Adds a listener that runs once when the lock is lost, but not when the lock or its client is closed. If it is lost already, the
+     * listener runs at once. Each listener runs on a thread of its own. That thread can be late on a busy machine, {@link #isHeld}
+     * is not.
      *
      * @return a subscription; close it to remove the listener
      */
@@ -64,8 +65,9 @@ public interface MusterLock extends AutoCloseable {
     void keepFor(Duration time);
 
     /**
-     * Releases the lock. Waits for the registry at most for the request timeout. If there is no answer, the registry releases the
-     * lock after its ttl. So it does with a lock that was lost for lack of renewals. Calling this method again has no effect.
+     * Releases the lock. Waits for the registry at most for the request timeout. If there is no answer, the client repeats the
+     * request in the background, and the lock is free after its ttl or the time of {@link #keepFor} at the latest. A lock that was
+     * lost for lack of renewals is not released before its ttl has passed. Calling this method again has no effect.
      */
     @Override
     void close();
