@@ -11,6 +11,7 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.Listeners;
 import dev.muster.client.internal.view.LiveView;
+import dev.muster.v1.Header;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -309,8 +310,12 @@ public final class HeldLock implements MusterLock {
 
     private void checkHolder(ServiceSnapshot list) {
         boolean containsRegistration = list.position().revision() >= registration.incarnation();
-        if (list.position().epochId() != registration.epoch().getEpochId()) {
-            abandon(RESTORED);
+        Header epoch = registration.epoch();
+        if (list.position().epochId() != epoch.getEpochId()) {
+            // The view may also still have its last list from before a restore.
+            if (!client.home().admits(epoch) || list.position().epochOrdinal() > epoch.getEpochOrdinal()) {
+                abandon(RESTORED);
+            }
         } else if (containsRegistration && list.all().stream().noneMatch(registration::isThis)) {
             lose("it was released or taken over");
             release();

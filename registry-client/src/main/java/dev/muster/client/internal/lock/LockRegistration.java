@@ -250,7 +250,7 @@ final class LockRegistration {
                         LOG.info(
                                 "the lock {} was not released and ends with its lease: {}",
                                 holder.service(),
-                                failure.getMessage());
+                                Futures.unwrap(failure).getMessage());
                     }
                     return null;
                 });

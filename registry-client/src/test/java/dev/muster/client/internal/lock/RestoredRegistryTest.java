@@ -132,6 +132,22 @@ final class RestoredRegistryTest extends LockFixture {
         assertThat(registry.holder()).isEmpty();
     }
 
+    @Test
+    void lastListOfTheReplacedClusterDoesNotEndALockOfTheSuccessor() {
+        registry.giveToAnotherProcess();
+        CompletableFuture<MusterLock> acquired = muster.client.lockAsync(BILLING.maxWait(SECOND));
+        showHolders("holder");
+        settle();
+        replace(node, 2);
+        node.registry.takeAway();
+        leaveTheCluster().epoch(FakeWatch.EPOCH + 1, 2).answerHello("c2");
+        until(() -> !muster.calls.awaitsFirstFrame(node.fake.address()));
+
+        pass(SECOND, 1);
+
+        assertThat(done(acquired).isHeld()).isTrue();
+    }
+
     /** All nodes refuse the view. Returns the stream that accepts any cluster. */
     private FakeWatch leaveTheCluster() {
         stream.fail(Reason.REASON_WRONG_CLUSTER);
