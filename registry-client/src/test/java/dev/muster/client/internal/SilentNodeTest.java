@@ -90,5 +90,8 @@ final class SilentNodeTest {
         waitAtTheSilentNode(Duration.ofMillis(400));
 
         assertThat(done(found).known()).isTrue();
+        assertThat(muster.calls.unanswered(silent.address()))
+                .as("the first attempt has not timed out")
+                .isPositive();
     }
 }

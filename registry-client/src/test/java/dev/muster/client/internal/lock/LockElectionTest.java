@@ -44,13 +44,18 @@ final class LockElectionTest extends LockFixture {
             }
         });
         showHolders();
-        until(() -> registry.holder().isPresent());
+        until(() -> node.received.contains(LockNode.Call.REGISTER));
         settle();
         return election;
     }
 
     private void awaitCalls(String... expected) {
         until(() -> calls.equals(List.of(expected)));
+    }
+
+    private void assertThatTheLossComesBeforeTheRelease() {
+        until(() -> calls.contains("lost") || registry.holder().isEmpty());
+        assertThat(calls).containsExactly("elected", "lost");
     }
 
     @Test
@@ -87,7 +92,7 @@ final class LockElectionTest extends LockFixture {
         CompletableFuture<Void> closed =
                 CompletableFuture.runAsync(muster.client::close, task -> new Thread(task).start());
 
-        awaitCalls("elected", "lost");
+        assertThatTheLossComesBeforeTheRelease();
         assertThat(election.isLeader()).isFalse();
         pass(Duration.ofSeconds(2), 1);
         assertThat(registry.holder()).isPresent();
@@ -104,7 +109,7 @@ final class LockElectionTest extends LockFixture {
         };
         elect();
 
-        awaitCalls("elected", "lost");
+        assertThatTheLossComesBeforeTheRelease();
         settle();
         assertThat(registry.holder()).isPresent();
 
@@ -123,7 +128,7 @@ final class LockElectionTest extends LockFixture {
             throw new IllegalStateException("half started");
         };
         elect();
-        awaitCalls("elected", "lost");
+        assertThatTheLossComesBeforeTheRelease();
 
         pass(LockRequest.DEFAULT_TTL, 6);
 
