@@ -155,6 +155,10 @@ public final class HomeCluster {
                     Reason.REASON_WRONG_CLUSTER,
                     "cluster at " + address + ": " + clusterId + " (expected: " + expected + ")"));
         }
+        if (clusterId.isEmpty()) {
+            // The node waits for the first leader of a new cluster, which has no id yet.
+            return Optional.empty();
+        }
         Epoch previous = epoch;
         if (!bound) {
             adopt(greeting);
