@@ -69,8 +69,7 @@ final class SimulatedLoop implements EventLoop {
     /** Lets the callback that is running take this time: its worker begins no other task until then. */
     void keepBusy(Duration time) {
         if (running == null) {
-            throw new IllegalStateException(
-                    "a callback runs on the event loop of " + host + " (expected: on a worker)");
+            throw new AssertionError("a callback runs on the event loop of " + host + " (expected: on a worker)");
         }
         running.busy = running.busy.plus(time);
     }

@@ -160,8 +160,8 @@ final class Truth {
         return epochs.stream()
                 .filter(epoch -> epoch.state.epochId() == epochId)
                 .findFirst()
-                .orElseThrow(() ->
-                        new IllegalStateException("an answer of epoch " + epochId + " (expected: one that has begun)"))
+                .orElseThrow(
+                        () -> new AssertionError("an answer of epoch " + epochId + " (expected: one that has begun)"))
                 .index;
     }
 

@@ -49,7 +49,15 @@ final class Viewer {
         });
     }
 
+    /** Before the first leader, nodes send an empty list that belongs to no epoch. */
+    private static boolean hasEpoch(ServiceSnapshot list) {
+        return list.position().epochId() != 0 || !list.all().isEmpty();
+    }
+
     private void received(ServiceSnapshot list) {
+        if (!hasEpoch(list)) {
+            return;
+        }
         int epoch = truth.epoch(list.position().epochId());
         process.note(
                 Occurrence.LIST_RECEIVED,
@@ -68,7 +76,7 @@ final class Viewer {
         if (closed || process.isKilled()) {
             return false;
         }
-        view.current().ifPresentOrElse(this::sample, () -> outdated(opened, Optional.empty()));
+        view.current().filter(Viewer::hasEpoch).ifPresentOrElse(this::sample, () -> outdated(opened, Optional.empty()));
         return true;
     }
 
