@@ -35,6 +35,7 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     private final ServerSocket listener;
+    private final InetAddress source;
     private final InetSocketAddress target;
     private final Map<Direction, Rules> rules = new EnumMap<>(Direction.class);
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
@@ -43,8 +44,10 @@ public final class TcpProxy implements AutoCloseable {
     private final ConnectionOwners connectionOwners;
     private volatile boolean open = true;
 
-    private TcpProxy(ServerSocket listener, InetSocketAddress target, ConnectionOwners connectionOwners) {
+    private TcpProxy(
+            ServerSocket listener, InetAddress source, InetSocketAddress target, ConnectionOwners connectionOwners) {
         this.listener = listener;
+        this.source = source;
         this.target = target;
         this.connectionOwners = connectionOwners;
         for (Direction direction : Direction.values()) {
@@ -57,18 +60,23 @@ public final class TcpProxy implements AutoCloseable {
         return create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), port, ConnectionOwners.NONE);
     }
 
-    /** Creates a proxy for a port of 127.0.0.1 that listens on this address. */
+    /** Creates a proxy for a port of 127.0.0.1 that listens on this address. To the server, its clients are on that host. */
     public static TcpProxy create(InetSocketAddress address, int port) {
-        return create(address, port, ConnectionOwners.NONE);
+        return create(address, port, address.getAddress(), ConnectionOwners.NONE);
     }
 
     /** Creates a proxy for a port of 127.0.0.1 that listens on this address and identifies its callers. */
     static TcpProxy create(InetSocketAddress address, int port, ConnectionOwners connectionOwners) {
+        return create(address, port, InetAddress.getLoopbackAddress(), connectionOwners);
+    }
+
+    private static TcpProxy create(
+            InetSocketAddress address, int port, InetAddress source, ConnectionOwners connectionOwners) {
         try {
             ServerSocket listener = new ServerSocket();
             listener.bind(address);
             TcpProxy proxy = new TcpProxy(
-                    listener, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), connectionOwners);
+                    listener, source, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), connectionOwners);
             daemon("proxy-" + listener.getLocalPort(), proxy::accept);
             return proxy;
         } catch (IOException e) {
@@ -179,6 +187,9 @@ public final class TcpProxy implements AutoCloseable {
     private void connect(Socket client) throws IOException {
         Socket server = new Socket();
         try {
+            if (!source.equals(target.getAddress())) {
+                server.bind(new InetSocketAddress(source, 0));
+            }
             server.connect(target);
         } catch (IOException e) {
             server.close();
