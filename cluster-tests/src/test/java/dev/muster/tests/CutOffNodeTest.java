@@ -102,7 +102,7 @@ final class CutOffNodeTest {
         openEurekaPort(first);
         List<ForeignProgram> callers = List.of(xds.startPython("python"), xds.startNode(), xds.startJava());
         List<ForeignProgram> keepers = new ArrayList<>(callers);
-        keepers.add(startEurekaClient("eureka"));
+        keepers.add(startEurekaClient());
         ForeignProgram consul = startConsulReader("consul");
         ServiceView view =
                 cluster.clientOf(client -> client.endpoints(first.endpoint())).view("orders");
@@ -142,8 +142,7 @@ final class CutOffNodeTest {
                             get(node, "/v1/health/service/orders?consistent").statusCode() == 503);
         }
 
-        List<ForeignProgram> newcomers = List.of(
-                xds.startPython("new-python"), startEurekaClient("new-eureka"), startConsulReader("new-consul"));
+        List<ForeignProgram> newcomers = List.of(xds.startPython("new-python"), startConsulReader("new-consul"));
         assertThat(ids(cluster.client().view("orders"))).contains("lasting");
         await("running clients keep their lists")
                 .during(OBSERVATION)
@@ -152,6 +151,7 @@ final class CutOffNodeTest {
         keepers.forEach(client -> client.awaitForgotten(gone, after));
         assertThat(failures(callers)).isEqualTo(failures);
         newcomers.forEach(client -> client.awaitKnown(texts(Port.LASTING)));
+        assertThat(get(first, "/eureka/apps").body()).contains(before);
         assertThat(resolve(first.port() + DNS_PORT_OFFSET)).contains(before);
         assertThat(resolve(port(Port.RESOLVER))).contains(texts(Port.LASTING));
     }
@@ -170,14 +170,14 @@ final class CutOffNodeTest {
         return "127.0.2." + (nodes.indexOf(node) + 1);
     }
 
-    private ForeignProgram startEurekaClient(String name) {
+    private ForeignProgram startEurekaClient() {
         String urls = nodes.stream()
                 .map(node -> "http://" + eurekaHost(node) + ":" + port(Port.EUREKA) + "/eureka/")
                 .collect(Collectors.joining(","));
         return cluster.closedWithCluster(ForeignProgram.startSpring(
                 3,
                 cluster.folder(),
-                name,
+                "eureka",
                 List.of(
                         "--spring.cloud.consul.enabled=false",
                         "--eureka.client.service-url.defaultZone=" + urls,
