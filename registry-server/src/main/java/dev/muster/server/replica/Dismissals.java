@@ -31,8 +31,8 @@ public final class Dismissals {
     private final MajorityContact contact;
     private final LongSupplier nanos;
     private final Set<Stay> stays = new LinkedHashSet<>();
-    /** Confined to the thread of {@link #check}. */
-    private boolean wasCutOff;
+    /** True at first, so that a slow start is not logged. Confined to the thread of {@link #check}. */
+    private boolean wasCutOff = true;
 
     /** {@code nanos} is a monotonic clock. */
     public Dismissals(MajorityContact contact, LongSupplier nanos) {
