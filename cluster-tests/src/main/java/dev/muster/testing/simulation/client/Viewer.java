@@ -30,7 +30,7 @@ final class Viewer {
         this.slowPercent = slowPercent;
         this.opened = process.now();
         this.lastList = opened;
-        this.name = "the view of " + process.name() + " from " + Span.seconds(opened);
+        this.name = "the view of " + service + " in " + process.name() + " from " + Span.seconds(opened);
     }
 
     /** Opens a view, and now and then replaces it. The listener is slow in this share of its calls. */
