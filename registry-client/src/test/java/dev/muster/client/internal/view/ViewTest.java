@@ -229,6 +229,20 @@ class ViewTest {
     }
 
     @Test
+    void nodeBeforeItsFirstLeaderBindsTheClientToNoCluster() {
+        ServiceView view = muster.client.view("orders");
+        FakeWatch early = node.nextWatch();
+        early.answerHello("");
+        early.fail(Reason.REASON_UNAVAILABLE);
+
+        FakeWatch founded = other.nextWatch();
+        founded.answerHello();
+        founded.snapshot(founded.subscription().getWatch(), 1, "a");
+
+        await().until(() -> view.revision() == 1);
+    }
+
+    @Test
     void silentStreamIsLeftAndTheListKeptWhileItsAgeGrows() {
         StartedView started = startedView("a");
         Duration almost = WatchStream.SILENCE_TIMEOUT.minusSeconds(1);
