@@ -67,6 +67,8 @@ public final class LockAttempt {
     private final Backoff backoff;
     private final CompletableFuture<MusterLock> result = new CompletableFuture<>();
 
+    private final long begin;
+
     /** Until this time another process may hold the lock. */
     private final long waitEnd;
 
@@ -75,6 +77,7 @@ public final class LockAttempt {
 
     private EventLoop.Timer next = () -> {};
     private boolean trying;
+    private CompletableFuture<?> preparation = CompletableFuture.completedFuture(null);
 
     /** The registration of the try in progress. */
     private @Nullable LockRegistration candidate;
@@ -104,10 +107,10 @@ public final class LockAttempt {
         this.view = view;
         this.held = held;
         this.backoff = new Backoff(client.random(), () -> 1);
-        long now = loop.nanoTime();
+        this.begin = loop.nanoTime();
         long timeout = client.requestTimeout().toNanos();
-        this.waitEnd = now + limited(request.maxWait()).toNanos();
-        this.end = Math.max(now + timeout, waitEnd + Math.min(timeout, LAST_TRY.toNanos()));
+        this.waitEnd = begin + limited(request.maxWait()).toNanos();
+        this.end = Math.max(begin + timeout, waitEnd + Math.min(timeout, LAST_TRY.toNanos()));
     }
 
     /** The key of the instance that represents a lock. */
@@ -132,12 +135,13 @@ public final class LockAttempt {
 
     void start() {
         Futures.whenDone(result, (lock, failure) -> loop.execute(() -> finished(lock)));
-        var unused = view.onChange(list -> plan());
+        var unused = view.onChange(list -> viewChanged());
         tryNow();
     }
 
     private void finished(@Nullable MusterLock lock) {
         next.cancel();
+        preparation.cancel(false);
         if (lock == null) {
             view.close();
         }
@@ -145,15 +149,25 @@ public final class LockAttempt {
         Futures.whenDone(undone, (nothing, failure) -> ended.complete(null));
     }
 
+    /** A try that has no lease yet gives way to a holder. On a busy node it could otherwise skip the random delay. */
+    private void viewChanged() {
+        if (!preparation.isDone() && showsHolder() && remainingWait() > 0) {
+            preparation.cancel(false);
+            trying = false;
+        }
+        plan();
+    }
+
     /** Decides when to try next. */
     private void plan() {
         if (result.isDone() || trying) {
             return;
         }
-        if (view.age().compareTo(MAX_VIEW_AGE) >= 0 || remainingWait() <= 0) {
+        long age = Math.min(limited(view.age()).toNanos(), loop.nanoTime() - begin);
+        if (age >= MAX_VIEW_AGE.toNanos() || remainingWait() <= 0) {
             after(POLL_INTERVAL, this::tryNow);
-        } else if (showsHolder()) {
-            after(MAX_VIEW_AGE.minus(view.age()), this::plan);
+        } else if (view.current().isEmpty() || showsHolder()) {
+            after(MAX_VIEW_AGE.minusNanos(age), this::plan);
         } else {
             after(randomDelay(), this::tryNow);
         }
@@ -189,11 +203,12 @@ public final class LockAttempt {
         trying = true;
         CompletableFuture<LockRegistration> prepared =
                 LockRegistration.prepare(holder, request.ttl(), client, client.raceEnd(end));
+        preparation = prepared;
         Futures.whenDone(prepared, (registration, failure) -> {
-            if (registration == null) {
-                failed(failure);
-            } else {
+            if (registration != null) {
                 register(registration);
+            } else if (!prepared.isCancelled()) {
+                failed(failure);
             }
         });
     }
@@ -259,7 +274,7 @@ public final class LockAttempt {
     private void tryAgain(MusterException failure) {
         Duration pause = VIEW_DELAY.plus(backoff.next());
         if (end - loop.nanoTime() > pause.toNanos()) {
-            next = loop.schedule(pause, this::plan);
+            next = loop.schedule(pause, view.current().isEmpty() ? this::tryNow : this::plan);
         } else {
             result.completeExceptionally(failure);
         }

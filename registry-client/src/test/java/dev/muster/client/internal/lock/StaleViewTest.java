@@ -30,11 +30,11 @@ final class StaleViewTest extends LockFixture {
     }
 
     /** Frames are processed in order, so the list of the lock has arrived when that of a later view has. */
-    private void awaitView() {
+    private void awaitView(LockNode... silent) {
         var later = muster.client.view("orders");
         stream.snapshot(stream.subscription().getWatch(), FakeRegistry.FIRST_REVISION);
         done(later.ready());
-        settle();
+        settle(silent);
     }
 
     @Test
@@ -79,6 +79,24 @@ final class StaleViewTest extends LockFixture {
 
         assertThat(acquired).isNotDone();
         assertThat(node.received).isEmpty();
+    }
+
+    /** Otherwise all clients that have just begun to wait at a busy node would try at once. */
+    @Test
+    void slowTryGivesWayToTheView() {
+        registry.giveToAnotherProcess();
+        LockNode.Gate lookup = node.delayRequest(Call.LOOKUP);
+        CompletableFuture<MusterLock> acquired = muster.client.lockAsync(BILLING.maxWait(Duration.ofMinutes(1)));
+        lookup.awaitCall();
+        showHolders("holder");
+        awaitView(node);
+
+        registry.takeAway();
+        lookup.open();
+        settle();
+
+        assertThat(acquired).isNotDone();
+        assertThat(node.received).containsExactly(Call.LOOKUP);
     }
 
     @Test
