@@ -125,7 +125,7 @@ public final class LockProgress {
                     ? Stream.empty()
                     : Patience.atMost(
                             Patience.RECOVERY,
-                            calm(tenure.client()).within(new Span(gone, tenure.until())),
+                            calm(tenure.client()).within(new Span(Math.max(gone, tenure.from()), tenure.until())),
                             Guarantee.FALSE_STATES,
                             tenure.client(),
                             tenure + ", although it was gone");
