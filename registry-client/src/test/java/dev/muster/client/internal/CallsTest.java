@@ -29,6 +29,9 @@ import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.StatusResponse;
 import io.grpc.Status;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -253,6 +256,19 @@ class CallsTest {
                 () -> shortTimeoutClient.writeDirect(Change.register(TestClient.instance("p1"))));
         assertThat(failure.fate()).isEqualTo(Fate.NOT_APPLIED);
         assertThat(failure.reason()).isEqualTo(MusterException.Reason.UNAVAILABLE);
+    }
+
+    @Test
+    void directWriteWhoseTimeEndsWithoutAConnectionIsNotApplied() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                TestClient writer = TestClient.withoutDiscovery(
+                        Duration.ofMillis(200), List.of("127.0.0.1:" + silent.getLocalPort()))) {
+            MusterException failure = catchThrowableOfType(
+                    MusterException.class, () -> writer.client.writeDirect(Change.register(TestClient.instance("p1"))));
+
+            assertThat(failure.fate()).isEqualTo(Fate.NOT_APPLIED);
+            assertThat(failure.reason()).isEqualTo(MusterException.Reason.UNAVAILABLE);
+        }
     }
 
     @Test

@@ -170,6 +170,9 @@ public final class UnaryCalls {
         private final Backoff backoff = backoff();
         private boolean waitsForRateLimit;
         private int tooOldAnswers;
+        private @Nullable CallFailure lastAnswer;
+        /** Whether any attempt has passed a message to a connection. Set on gRPC's thread. */
+        private volatile boolean sent;
         /** The node of the current attempt. The next one begins after the end of this one. */
         private String address = "";
 
@@ -266,7 +269,9 @@ public final class UnaryCalls {
         }
 
         private <S, A> void send(MethodDescriptor<S, A> called, S message, Duration limit, StreamObserver<A> observer) {
-            CallOptions options = CallOptions.DEFAULT.withDeadline(loop.deadlineAfter(limit));
+            CallOptions options = CallOptions.DEFAULT
+                    .withDeadline(loop.deadlineAfter(limit))
+                    .withStreamTracerFactory(new SendTracer(() -> sent = true));
             try {
                 ClientCalls.asyncUnaryCall(nodePool.channel(address).newCall(called, options), message, observer);
             } catch (IllegalArgumentException e) {
@@ -295,6 +300,7 @@ public final class UnaryCalls {
 
         private void attemptFailed(CallFailure failure) {
             if (failure.answered()) {
+                lastAnswer = failure;
                 nodePool.answered(address);
                 if (isNodeSpecific(failure)) {
                     nodePool.requestRefused(address);
@@ -311,6 +317,9 @@ public final class UnaryCalls {
             Duration needed = read ? pause : pause.plus(MIN_ATTEMPT_TIMEOUT);
             if (retry && deadline - loop.nanoTime() > needed.toNanos()) {
                 loop.schedule(pause, this::attempt);
+            } else if (read && lastAnswer != null && deadline - loop.nanoTime() <= 0) {
+                // The last attempt got only the rest of the time. What a node has said explains more.
+                fail(lastAnswer);
             } else {
                 fail(failure);
             }
@@ -342,7 +351,7 @@ public final class UnaryCalls {
         }
 
         private void fail(CallFailure failure) {
-            Fate fate = read ? Fate.NOT_APPLIED : failure.writeFate();
+            Fate fate = read || !sent ? Fate.NOT_APPLIED : failure.writeFate();
             MusterException exception = ErrorMapper.exception(failure.error(), fate);
             answer.completeExceptionally(
                     failure.answered()
