@@ -14,9 +14,15 @@ import java.util.stream.Stream;
  * @param impatient the clients whose request timeout is too short to outlast a node that hangs
  * @param restores when each restored cluster began
  * @param terms when each leader of the registry began
+ * @param repairs when a fault of a node or of the network ended
  */
 public record Conditions(
-        Periods working, Map<String, Periods> healthy, Set<String> impatient, List<Long> restores, List<Long> terms) {
+        Periods working,
+        Map<String, Periods> healthy,
+        Set<String> impatient,
+        List<Long> restores,
+        List<Long> terms,
+        List<Long> repairs) {
     /** Returns when the cluster of this epoch was the newest one. */
     public Span epoch(int epoch) {
         return new Span(
@@ -39,13 +45,13 @@ public record Conditions(
 
     /**
      * Returns when leases ran out undisturbed. A new leader starts their time again, and so can a keep-alive that the network has held
-     * back until a client is healthy again.
+     * back until a repair, or until a client is healthy again.
      */
     public Periods steady() {
         Stream<Long> recoveries = healthy.values().stream()
                 .flatMap(periods -> periods.spans().stream().skip(1))
                 .map(Span::from);
-        return working.minus(elections()).minus(moments(recoveries));
+        return working.minus(elections()).minus(moments(Stream.concat(recoveries, repairs.stream())));
     }
 
     private static Periods moments(Stream<Long> times) {

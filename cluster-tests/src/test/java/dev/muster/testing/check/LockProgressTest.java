@@ -62,8 +62,8 @@ final class LockProgressTest {
 
     @Test
     void newLeaderStartsThePauseAfterARestoreAgain() {
-        Conditions newLeader =
-                new Conditions(CALM.working(), CALM.healthy(), Set.of(), List.of(at(20)), List.of(at(20), at(30)));
+        Conditions newLeader = new Conditions(
+                CALM.working(), CALM.healthy(), Set.of(), List.of(at(20)), List.of(at(20), at(30)), List.of());
 
         assertThat(check(call(Purpose.ACQUIRE, 47, 48, Result.REFUSED), newLeader))
                 .isEmpty();
@@ -73,7 +73,8 @@ final class LockProgressTest {
     @Test
     void callWithoutAnAnswerOfAWorkingMajorityIsDetected() {
         LockCall failed = call(Purpose.KEEP, 10, 20, Result.FAILED);
-        Conditions impatient = new Conditions(CALM.working(), CALM.healthy(), Set.of("a"), List.of(), List.of());
+        Conditions impatient =
+                new Conditions(CALM.working(), CALM.healthy(), Set.of("a"), List.of(), List.of(), List.of());
 
         assertOne(check(failed, CALM), Guarantee.PROGRESS, "expected: an answer");
         assertThat(check(failed, conditions(span(11, END)))).isEmpty();
@@ -105,7 +106,8 @@ final class LockProgressTest {
     @Test
     void lockThatNobodyHasReceivedHasToExpire() {
         LockCall cancelled = call(Purpose.ACQUIRE, 0, 0, Result.ABANDONED);
-        Conditions newLeader = new Conditions(CALM.working(), CALM.healthy(), Set.of(), List.of(), List.of(at(10)));
+        Conditions newLeader =
+                new Conditions(CALM.working(), CALM.healthy(), Set.of(), List.of(), List.of(at(10)), List.of());
 
         assertOne(check(cancelled, CALM, listing(0, 1, 0, 19)), Guarantee.PROGRESS, "without a holder");
         assertThat(check(cancelled, CALM, listing(0, 1, 0, 18))).isEmpty();

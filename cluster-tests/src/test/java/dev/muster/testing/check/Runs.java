@@ -35,16 +35,19 @@ final class Runs {
     /** The registry works in these times. */
     static Conditions conditions(Span... working) {
         Periods always = Periods.of(span(0, END));
-        return new Conditions(Periods.of(working), Map.of("a", always, "b", always), Set.of(), List.of(), List.of());
+        return new Conditions(
+                Periods.of(working), Map.of("a", always, "b", always), Set.of(), List.of(), List.of(), List.of());
     }
 
     /** The client a is healthy only in these times. */
     static Conditions healthy(Span... times) {
-        return new Conditions(CALM.working(), Map.of("a", Periods.of(times)), Set.of(), List.of(), List.of());
+        return new Conditions(
+                CALM.working(), Map.of("a", Periods.of(times)), Set.of(), List.of(), List.of(), List.of());
     }
 
     static Conditions restoredAt(int seconds) {
-        return new Conditions(CALM.working(), CALM.healthy(), Set.of(), List.of(at(seconds)), List.of(at(seconds)));
+        return new Conditions(
+                CALM.working(), CALM.healthy(), Set.of(), List.of(at(seconds)), List.of(at(seconds)), List.of());
     }
 
     static Listing listing(int epoch, long token, int from, int until) {

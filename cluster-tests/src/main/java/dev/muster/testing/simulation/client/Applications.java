@@ -40,7 +40,7 @@ public final class Applications {
     /** Starts so many applications, and an operator. All of them know these endpoints. */
     public void start(int count, List<String> endpoints) {
         new Operator(new ClientProcess(
-                        stage, OPERATOR, Application.options(OPERATOR, endpoints, Verdict.PATIENT_TIMEOUT, true)))
+                        stage, OPERATOR, Application.options(OPERATOR, endpoints, Judge.PATIENT_TIMEOUT, true)))
                 .start();
         for (int i = 1; i <= count; i++) {
             applications.add(new Application(stage, "app" + i, "app" + (i % count + 1), List.copyOf(endpoints)));
@@ -66,6 +66,11 @@ public final class Applications {
         working.set(works, stage.scheduler.nanoTime());
     }
 
+    /** Records that a fault has ended, so that keep-alives arrive which it has held back. */
+    public void repaired() {
+        stage.observations.repairs.add(stage.scheduler.nanoTime());
+    }
+
     /** Begins no further calls. Calls under way end, and registrations, views and elections go on. */
     public void stopLoad() {
         stage.loaded = false;
@@ -75,7 +80,7 @@ public final class Applications {
     public List<Violation> verdict() {
         stage.observations.sample();
         long now = stage.scheduler.nanoTime();
-        return new Verdict(stage.observations, stage.truth, working.until(now), now).violations();
+        return new Judge(stage.observations, stage.truth, working.until(now), now).violations();
     }
 
     private void sampleRegularly() {

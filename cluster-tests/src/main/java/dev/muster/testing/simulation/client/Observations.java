@@ -34,6 +34,7 @@ final class Observations {
     final List<OutdatedView> outdatedViews = new ArrayList<>();
     final List<Holding> holdings = new ArrayList<>();
     final List<LockCall> lockCalls = new ArrayList<>();
+    final List<Long> repairs = new ArrayList<>();
     final List<Sighting> sightings = new ArrayList<>();
     /** The numbers that were taken one by one. */
     final History numbers;

@@ -134,6 +134,7 @@ final class NodeFaults {
         }
         world.scheduler.runFor(half);
         world.scheduler.trace("FAULT", "ends");
+        world.applications.repaired();
     }
 
     private List<SimulatedNode> nodes() {

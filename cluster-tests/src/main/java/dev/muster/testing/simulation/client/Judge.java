@@ -44,7 +44,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Passes the observations of a run and the committed log to all checkers. Not thread-safe. */
-final class Verdict {
+final class Judge {
     /** The default request timeout. A client with this one or a longer one has to outlast a node that hangs. */
     static final Duration PATIENT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -54,7 +54,7 @@ final class Verdict {
     private final long end;
     private final List<Violation> violations = new ArrayList<>();
 
-    Verdict(Observations observations, Truth truth, Periods working, long end) {
+    Judge(Observations observations, Truth truth, Periods working, long end) {
         this.observations = observations;
         this.truth = truth;
         this.end = end;
@@ -66,7 +66,8 @@ final class Verdict {
                 impatient.add(client.options().clientName());
             }
         }
-        this.conditions = new Conditions(working, healthy, impatient, truth.restores(), truth.terms());
+        this.conditions =
+                new Conditions(working, healthy, impatient, truth.restores(), truth.terms(), observations.repairs);
     }
 
     List<Violation> violations() {
