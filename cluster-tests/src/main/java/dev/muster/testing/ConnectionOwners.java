@@ -4,9 +4,9 @@ package dev.muster.testing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -26,6 +26,10 @@ final class ConnectionOwners {
     private static final int LOCAL_FIELD = 1;
     private static final int REMOTE_FIELD = 2;
     private static final int INODE_FIELD = 9;
+    /** The inode of a socket that its process has closed. */
+    private static final String CLOSED = "0";
+    /** The tables are no snapshots: a read can miss a socket while others are closed. */
+    private static final int MAX_READS = 3;
 
     private final List<TestNode> nodes;
 
@@ -41,35 +45,42 @@ final class ConnectionOwners {
         if (nodes.isEmpty()) {
             return NO_NODE;
         }
-        return inode(clientPort, serverPort)
+        List<String> inodes = List.of();
+        for (int read = 0; read < MAX_READS && inodes.isEmpty(); read++) {
+            inodes = inodes(clientPort, serverPort);
+        }
+        return inodes.stream()
                 .flatMap(inode -> nodes.stream()
                         .filter(node -> node.findPid()
                                 .filter(pid -> hasSocket(pid, inode))
-                                .isPresent())
-                        .findFirst())
+                                .isPresent()))
+                .findFirst()
                 .map(TestNode::name)
                 .orElse(NO_NODE);
     }
 
-    private static Optional<String> inode(int clientPort, int serverPort) {
+    /**
+     * Returns the open sockets with these ports. There can be several: a proxy listens on the same port as its node, so its own
+     * connections differ from those of its clients only in the remote address.
+     */
+    static List<String> inodes(int clientPort, int serverPort) {
         String local = String.format(Locale.ROOT, ":%04X", clientPort);
         String remote = String.format(Locale.ROOT, ":%04X", serverPort);
+        List<String> found = new ArrayList<>();
         for (Path sockets : SOCKET_TABLES) {
             try (Stream<String> lines = Files.lines(sockets)) {
-                Optional<String> found = lines.map(line -> BLANKS.split(line.strip()))
+                lines.map(line -> BLANKS.split(line.strip()))
                         .filter(line -> line.length > INODE_FIELD
                                 && line[LOCAL_FIELD].endsWith(local)
                                 && line[REMOTE_FIELD].endsWith(remote))
                         .map(line -> line[INODE_FIELD])
-                        .findFirst();
-                if (found.isPresent()) {
-                    return found;
-                }
+                        .filter(inode -> !inode.equals(CLOSED))
+                        .forEach(found::add);
             } catch (IOException missingTable) {
                 // The socket is not in a missing table.
             }
         }
-        return Optional.empty();
+        return found;
     }
 
     private static boolean hasSocket(long pid, String inode) {
