@@ -24,7 +24,7 @@ public interface MusterLock extends AutoCloseable {
 
     /**
      * Returns the fencing token: a positive number that is higher than the token of every earlier holder, also after the
-     * registry was restored from a backup.
+     * registry was restored from a backup; after several restores only from feature level 4 on.
      */
     long token();
 

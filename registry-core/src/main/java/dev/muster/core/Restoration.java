@@ -38,7 +38,7 @@ final class Restoration {
             endUnusedLeases(draft);
             Renumbering.apply(draft);
             draft.emit(EventType.EVENT_TYPE_RESTORED, cause + "; locks: " + locks + clockWarning(base, timeMillis));
-            Locks.pause(draft, 0);
+            Locks.pause(draft, genesis.getLockPauseMillis());
         }
         KeyspaceChanges.allSessionsEnded(draft, "their session ended with its epoch");
     }

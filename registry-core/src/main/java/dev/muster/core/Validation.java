@@ -326,6 +326,14 @@ public final class Validation {
     /** Checks the data for a new cluster. */
     void genesis(Genesis genesis, Stamp stamp) {
         rejectUnknownFields(genesis, "genesis");
+        if (genesis.getLockPauseMillis() != 0) {
+            requireLevel(4, "field " + Genesis.LOCK_PAUSE_MILLIS_FIELD_NUMBER + " of genesis");
+            checkSetting(
+                    "genesis.lock_pause_millis",
+                    genesis.getLockPauseMillis(),
+                    Limits.MIN_LOCK_PAUSE_MILLIS,
+                    Limits.MAX_TTL_MILLIS);
+        }
         if (genesis.getClusterId().isEmpty()) {
             throw Rejection.invalid("genesis.cluster_id", "", "the id of the new cluster");
         }

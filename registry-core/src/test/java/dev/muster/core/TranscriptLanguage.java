@@ -55,7 +55,7 @@ import java.util.Map;
  * Parses a line of a transcript as a command. A line consists of a verb, words, and {@code name=value} options:
  *
  * <pre>
- *   term 1 node-2 cluster=b epoch=9 (restores the current state in another cluster)
+ *   term 1 node-2 cluster=b epoch=9 pause=5000 (restores the current state in another cluster)
  *   term 1 node-1 max_events=10          register web/a host=10.0.0.1:80 lease=4 supersedes=7 zone=z meta.k=v absent=true
  *   deregister team/web/a incarnation=3  update web/a status=DRAINING weight=5 meta.k=v expected=9
  *   batch register web/a ; deregister b  grant ttl=10000      revoke 4      expire 4 5 [over]     resume 4
@@ -202,6 +202,7 @@ public final class TranscriptLanguage {
                     .setEpochOrdinal(1)
                     .setFeatureLevel((int)
                             number("level", state.featureLevel() == 0 ? Limits.FEATURE_LEVEL : state.featureLevel()))
+                    .setLockPauseMillis((int) number("pause", 0))
                     .setSettings(settings()));
         }
         return started.build();

@@ -36,6 +36,7 @@ final class GenesisSettings {
                 .setEpochOrdinal(1)
                 .setFeatureLevel(level)
                 .setSettings(settings)
+                .setLockPauseMillis((int) config.lockPause().toMillis())
                 .setOperatorCertificate(config.tls().mode() == TlsMode.REQUIRE && level >= 2 ? OPERATOR : "")
                 .build();
     }

@@ -34,6 +34,7 @@ import java.util.Optional;
  * @param diskReserve the number of bytes to keep free on the disk of the data folder
  * @param events the retention of the event log
  * @param expiry the expiry budget of a new cluster; has no effect on an existing one
+ * @param lockPause the time after a restore in which no lock is granted
  */
 public record ServerConfig(
         String node,
@@ -54,7 +55,8 @@ public record ServerConfig(
         LogFiles log,
         long diskReserve,
         Events events,
-        Expiry expiry) {
+        Expiry expiry,
+        Duration lockPause) {
 
     /** Copies the lists. */
     public ServerConfig {

@@ -104,7 +104,8 @@ public final class ServerConfigLoader {
                         settings.get(SettingKeys.EXPIRY_BUDGET_PERCENT),
                         settings.get(SettingKeys.EXPIRY_MIN_INSTANCES),
                         settings.get(SettingKeys.EXPIRY_WINDOW),
-                        settings.get(SettingKeys.EXPIRY_HOLD)));
+                        settings.get(SettingKeys.EXPIRY_HOLD)),
+                settings.get(SettingKeys.RESTORE_LOCK_PAUSE));
         new PeerRules(settings).check(config, self);
         return config;
     }

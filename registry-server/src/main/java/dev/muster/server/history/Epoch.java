@@ -9,7 +9,7 @@ import dev.muster.core.hash.Fingerprint;
  *
  * @param clusterId the cluster
  * @param id the random id of the epoch
- * @param ordinal the number of the epoch; each restore increases it
+ * @param ordinal the number of the epoch, which two restores can share
  */
 record Epoch(String clusterId, long id, long ordinal) {
     static Epoch of(RegistryState state) {

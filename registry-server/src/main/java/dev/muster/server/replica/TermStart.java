@@ -32,14 +32,13 @@ public final class TermStart {
 
     /**
      * Uses the feature level of the state, if it has one: the state of a backup keeps its level and its access rules, and the
-     * core rejects a genesis with a higher level.
+     * core rejects a genesis with a higher level, or with a field of one.
      */
     private static Genesis fit(Genesis genesis, RegistryState state) {
-        return state.featureLevel() == 0
-                ? genesis
-                : genesis.toBuilder()
-                        .setFeatureLevel(state.featureLevel())
-                        .clearOperatorCertificate()
-                        .build();
+        Genesis.Builder fitted = genesis.toBuilder();
+        if (state.featureLevel() != 0) {
+            fitted.setFeatureLevel(state.featureLevel()).clearOperatorCertificate();
+        }
+        return (fitted.getFeatureLevel() < 4 ? fitted.clearLockPauseMillis() : fitted).build();
     }
 }

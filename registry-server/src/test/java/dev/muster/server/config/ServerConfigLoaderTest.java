@@ -86,7 +86,8 @@ final class ServerConfigLoaderTest {
                         new LogFiles(4L << 20, 64L << 20),
                         256L << 20,
                         new Events(Duration.ofDays(30), 1_000_000, 512L << 20),
-                        new Expiry(50, 4, Duration.ofSeconds(30), Duration.ofMinutes(1))));
+                        new Expiry(50, 4, Duration.ofSeconds(30), Duration.ofMinutes(1)),
+                        Duration.ofMillis(Limits.DEFAULT_LOCK_PAUSE_MILLIS)));
     }
 
     @Test
@@ -142,6 +143,7 @@ final class ServerConfigLoaderTest {
         values.put("expiry.min-instances", "9");
         values.put("expiry.window", "2m");
         values.put("expiry.hold", "1h");
+        values.put("restore.lock-pause", "5m");
         return values;
     }
 
@@ -177,7 +179,8 @@ final class ServerConfigLoaderTest {
                 new LogFiles(64L << 10, 7L << 10),
                 16L << 20,
                 new Events(Duration.ofHours(2), 5_000, 4L << 20),
-                new Expiry(20, 9, Duration.ofMinutes(2), Duration.ofHours(1)));
+                new Expiry(20, 9, Duration.ofMinutes(2), Duration.ofHours(1)),
+                Duration.ofMinutes(5));
     }
 
     @Test
@@ -241,6 +244,8 @@ final class ServerConfigLoaderTest {
                   keep-age: 2h
                   keep-count: 5000
                   keep-bytes: 4MiB
+                restore:
+                  lock-pause: 5m
                 expiry:
                   budget-percent: 20
                   min-instances: 9

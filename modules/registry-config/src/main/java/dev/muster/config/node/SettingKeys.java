@@ -159,6 +159,11 @@ public final class SettingKeys {
             "time for which an instance above the budget stays listed",
             "1m",
             Values.duration(Duration.ofSeconds(1), Duration.ofHours(24)));
+    public static final SettingKey<Duration> RESTORE_LOCK_PAUSE = SettingKey.withDefault(
+            "restore.lock-pause",
+            "time after a restore in which no lock is granted; at least the longest ttl of a lock",
+            "15s",
+            Values.duration(Duration.ofSeconds(3), Duration.ofHours(1)));
 
     public static final List<SettingKey<?>> ALL = List.of(
             NODE,
@@ -196,7 +201,8 @@ public final class SettingKeys {
             EXPIRY_BUDGET_PERCENT,
             EXPIRY_MIN_INSTANCES,
             EXPIRY_WINDOW,
-            EXPIRY_HOLD);
+            EXPIRY_HOLD,
+            RESTORE_LOCK_PAUSE);
 
     /** The path of the configuration file. Not allowed in the file itself. */
     public static final SettingKey<Path> CONFIG = SettingKey.of(
