@@ -261,6 +261,7 @@ final class CutOffNodeTest {
     }
 
     /** Returns the SRV records of the service as text. */
+    @SuppressWarnings("BanJNDI") // Justification: reads DNS records of a resolver of the test, and no objects.
     private static String resolve(int server) throws NamingException {
         Properties settings = new Properties();
         settings.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");

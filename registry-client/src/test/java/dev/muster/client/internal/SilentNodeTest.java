@@ -15,7 +15,6 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,9 +32,15 @@ final class SilentNodeTest {
 
     @BeforeEach
     void hang() {
-        silent.status = never();
-        silent.register = never();
-        silent.lookup = never();
+        silent.status = request -> {
+            throw staySilent();
+        };
+        silent.register = request -> {
+            throw staySilent();
+        };
+        silent.lookup = request -> {
+            throw staySilent();
+        };
     }
 
     @AfterEach
@@ -46,11 +51,9 @@ final class SilentNodeTest {
         other.close();
     }
 
-    private <Q, R> Function<Q, R> never() {
-        return request -> {
-            over.join();
-            throw Status.UNAVAILABLE.asRuntimeException();
-        };
+    private RuntimeException staySilent() {
+        over.join();
+        return Status.UNAVAILABLE.asRuntimeException();
     }
 
     private void waitAtTheSilentNode(Duration time) {

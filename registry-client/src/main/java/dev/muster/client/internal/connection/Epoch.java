@@ -106,9 +106,10 @@ record Epoch(
         if (origin == null || other.origin == null || Collections.disjoint(ancestors(), other.ancestors())) {
             return false;
         }
-        return isFromClock() && other.isFromClock()
-                ? isLaterByClockThan(other)
-                : origin.timeMillis > other.origin.timeMillis;
+        if (isFromClock() && other.isFromClock()) {
+            return isLaterByClockThan(other);
+        }
+        return origin.timeMillis > other.origin.timeMillis;
     }
 
     /**

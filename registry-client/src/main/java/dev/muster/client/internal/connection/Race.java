@@ -78,11 +78,14 @@ final class Race<R> {
     }
 
     void start() {
-        EventLoop.Timer end = loop.schedule(
-                time,
-                () -> result.completeExceptionally(new MusterException(Reason.UNAVAILABLE, Fate.NOT_APPLIED, problem)));
+        EventLoop.Timer end =
+                loop.schedule(time, () -> fail(new MusterException(Reason.UNAVAILABLE, Fate.NOT_APPLIED, problem)));
         Futures.whenDone(result, (value, failure) -> end.cancel());
         attempt();
+    }
+
+    void fail(MusterException failure) {
+        result.completeExceptionally(failure);
     }
 
     private void attempt() {

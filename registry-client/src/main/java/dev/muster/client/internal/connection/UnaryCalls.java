@@ -51,7 +51,7 @@ public final class UnaryCalls {
     /** This field and those below are confined to the event loop. */
     private final Set<Call<?, ?>> activeCalls = new LinkedHashSet<>();
 
-    private final Set<CompletableFuture<?>> races = new LinkedHashSet<>();
+    private final Set<Race<?>> races = new LinkedHashSet<>();
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
     private String answeredAddress = "";
     private long answeredNanos;
@@ -130,9 +130,10 @@ public final class UnaryCalls {
             return CompletableFuture.failedFuture(ErrorMapper.clientClosed());
         }
         CompletableFuture<R> result = new CompletableFuture<>();
-        races.add(result);
-        Futures.whenDone(result, (value, failure) -> races.remove(result));
-        new Race<>(loop, nodePool, this, backoff(), operation, deadlineNanos, result).start();
+        Race<R> race = new Race<>(loop, nodePool, this, backoff(), operation, deadlineNanos, result);
+        races.add(race);
+        Futures.whenDone(result, (value, failure) -> races.remove(race));
+        race.start();
         return result;
     }
 
@@ -151,7 +152,7 @@ public final class UnaryCalls {
     public void close() {
         closed = true;
         List.copyOf(activeCalls).forEach(Call::cancel);
-        List.copyOf(races).forEach(race -> race.completeExceptionally(ErrorMapper.clientClosed()));
+        List.copyOf(races).forEach(race -> race.fail(ErrorMapper.clientClosed()));
     }
 
     private <Q, R> CompletableFuture<R> start(Call<Q, R> call) {
