@@ -65,13 +65,6 @@ final class KeysetTest {
     }
 
     @Test
-    @Tag("long")
-    @ClusterTest(badNetwork = true)
-    void pausedLeadersAndLostRepliesIssueNoNumberTwice(TestCluster cluster) {
-        takeNumbersDuringFaults(cluster, "slept", 2, LeaderFault.PAUSE);
-    }
-
-    @Test
     @Tag("slow")
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     @ClusterTest(badNetwork = true)

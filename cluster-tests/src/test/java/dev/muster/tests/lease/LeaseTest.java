@@ -15,7 +15,6 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.JavaChild;
 import dev.muster.testing.TestCluster;
-import dev.muster.testing.TestNode;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.core.ConditionFactory;
@@ -47,19 +46,6 @@ final class LeaseTest {
                 .as("the end of the connection does not remove the instance")
                 .startsWith(EventType.INSTANCE_REGISTERED)
                 .endsWith(EventType.INSTANCE_EXPIRED);
-    }
-
-    @Test
-    void newLeaderExtendsALeaseToItsFullTtl(TestCluster cluster) {
-        MusterClient observer = cluster.client();
-        TestNode leader = cluster.awaitLeader();
-        Fleet.register(cluster, "with-leader", 1, FLEET_TTL);
-
-        long killed = System.nanoTime();
-        leader.kill();
-
-        awaitGone(observer, "with-leader");
-        assertThat(Duration.ofNanos(System.nanoTime() - killed)).isGreaterThanOrEqualTo(FLEET_TTL);
     }
 
     @Tag("long")

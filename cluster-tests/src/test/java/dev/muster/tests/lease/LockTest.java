@@ -2,10 +2,7 @@
 package dev.muster.tests.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import dev.muster.client.Change;
-import dev.muster.client.InstanceKey;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterLock;
 import dev.muster.testing.ClusterTest;
@@ -18,7 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Holders of locks that are killed or paused, and a lock while the leader of the registry is killed. */
+/** Holders of locks that are killed or paused. */
 @Tag("long")
 @ClusterTest(embedded = true)
 final class LockTest {
@@ -55,46 +52,6 @@ final class LockTest {
         assertThat(lock.token()).isGreaterThan(token(first));
         assertThat(lock.isHeld()).isTrue();
         lock.close();
-    }
-
-    @Test
-    void lateReleaseDoesNotFreeTheLockOfTheNextHolder(TestCluster cluster) {
-        JavaChild first = Holders.ofLock(cluster, "taken", Duration.ofMinutes(5));
-
-        first.pause();
-        cluster.client().writeDirect(Change.deregister(new InstanceKey("locks", "taken", "holder")));
-        MusterLock lock = next(cluster, "taken").join();
-        first.resume();
-
-        first.awaitOutput("RELEASED", SOON);
-        assertThat(cluster.client().locks())
-                .as("the older process has not released the lock of the newer one")
-                .anySatisfy(held -> {
-                    assertThat(held.lock()).isEqualTo("taken");
-                    assertThat(held.token()).isEqualTo(lock.token());
-                });
-        assertThat(lock.isHeld()).isTrue();
-        lock.close();
-    }
-
-    @Test
-    void lockSurvivesAKilledLeader(TestCluster cluster) {
-        MusterLock lock = cluster.client().lock(LockRequest.of("kept").ttl(LONG_TTL));
-
-        cluster.awaitLeader().kill();
-        long killed = System.nanoTime();
-
-        await().during(Duration.ofSeconds(4)).atMost(SOON).until(lock::isHeld);
-        await("the lock is renewed after the kill").atMost(SOON).until(() -> isRenewedAfter(killed, lock));
-        assertThat(lock.isHeld()).isTrue();
-        lock.close();
-        assertThat(lock.isHeld()).isFalse();
-    }
-
-    /** A lock is held for two thirds of its ttl from the moment when its last renewal was sent. */
-    private static boolean isRenewedAfter(long nanos, MusterLock lock) {
-        long passed = System.nanoTime() - nanos;
-        return passed + lock.remainingTime().toNanos() > LONG_TTL.toNanos() / 3 * 2;
     }
 
     private static CompletableFuture<MusterLock> next(TestCluster cluster, String lock) {

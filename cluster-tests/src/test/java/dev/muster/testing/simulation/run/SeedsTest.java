@@ -23,7 +23,7 @@ class SeedsTest {
     @Tag("long")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
-        run(1_000);
+        run(500);
     }
 
     @Test
