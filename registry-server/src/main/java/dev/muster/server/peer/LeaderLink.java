@@ -10,6 +10,7 @@ import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.ConfirmRequest;
 import dev.muster.v1.ConfirmResponse;
 import dev.muster.v1.Reason;
+import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -27,6 +28,8 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
     private final LeaderLocator leader;
     private final Connector connector;
     private final Map<String, ChannelPool> pools = new ConcurrentHashMap<>();
+    /** The address to which each running request for a barrier was sent. */
+    private final Map<Context.CancellableContext, String> confirming = new ConcurrentHashMap<>();
 
     public LeaderLink(LeaderLocator leader, Connector connector) {
         this.leader = leader;
@@ -58,12 +61,19 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
         });
     }
 
-    /** Connects to a new leader at once, regardless of the backoff after earlier failures. */
+    /** Connects to a new leader at once, regardless of the backoff after earlier failures, and stops waiting for the old one. */
     @Override
     public void onLeadership(Leadership leadership) {
         ChannelPool pool = pools.get(leadership.leaderAddress());
         if (pool != null) {
             pool.resetBackoff();
+        }
+        confirming.forEach((call, address) -> cancelIfReplaced(call, address, leadership));
+    }
+
+    private static void cancelIfReplaced(Context.CancellableContext call, String address, Leadership leadership) {
+        if (!leadership.leaderAddress().isEmpty() && !leadership.leaderAddress().equals(address)) {
+            call.cancel(null);
         }
     }
 
@@ -72,7 +82,23 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
         pools.values().forEach(ChannelPool::close);
     }
 
+    /** All reads of a follower wait for this call. So it neither ends with the call of one reader, nor outlasts its leader. */
     private CompletableFuture<Freshness.Point> confirmAt(String address) {
+        Context.CancellableContext call = Context.ROOT.withCancellation();
+        confirming.put(call, address);
+        cancelIfReplaced(call, address, leader.now());
+        Context before = call.attach();
+        try {
+            return ask(address)
+                    .whenComplete((point, failure) -> confirming.remove(call))
+                    .exceptionallyCompose(
+                            failure -> call.isCancelled() ? confirm() : CompletableFuture.failedFuture(failure));
+        } finally {
+            call.detach(before);
+        }
+    }
+
+    private CompletableFuture<Freshness.Point> ask(String address) {
         ChannelPool.Lease lease = take(address);
         CompletableFuture<Freshness.Point> point = new CompletableFuture<>();
         var unused = point.whenComplete((answer, failure) -> lease.close());

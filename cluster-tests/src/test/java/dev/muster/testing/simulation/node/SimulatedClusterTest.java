@@ -14,6 +14,7 @@ import dev.muster.testing.simulation.network.SimulatedNetwork;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
+import dev.muster.v1.LookupRequest;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.RegistryGrpc;
@@ -65,6 +66,25 @@ final class SimulatedClusterTest {
 
         assertThat(scheduler.runUntil(() -> cluster.leader().isPresent(), Duration.ofMillis(200)))
                 .isTrue();
+    }
+
+    @Test
+    void readsAtFollowersWaitForAHangingLeaderOnlyUntilItHasASuccessor() {
+        SimulatedCluster cluster = ready(SimulatedCluster.found(scheduler, network, MEMBERS, Limits.FEATURE_LEVEL));
+        SimulatedNode hanging = cluster.leader().orElseThrow();
+        hanging.host().pause();
+        Host app = scheduler.newHost("app");
+        List<? extends Future<?>> reads = cluster.nodes().stream()
+                .filter(node -> !node.equals(hanging))
+                .map(node -> RegistryGrpc.newFutureStub(network.connect(app, node.address()))
+                        .lookup(LookupRequest.newBuilder().setService("orders").build()))
+                .toList();
+
+        assertThat(scheduler.runUntil(() -> !cluster.leader().orElse(hanging).equals(hanging), LIMIT))
+                .isTrue();
+        scheduler.runFor(Duration.ofMillis(400));
+
+        assertThat(reads).allMatch(Future::isDone);
     }
 
     @Test
