@@ -11,7 +11,7 @@ public final class Trace {
 
     private record Line(long nanos, String who, String what) {
         String text() {
-            return String.format(Locale.ROOT, "%10.4f %-10s %s", nanos / 1e9, who, what);
+            return String.format(Locale.ROOT, "%10.4f %-10s %s", nanos / 1e9, who, what.replace('\n', ' '));
         }
     }
 

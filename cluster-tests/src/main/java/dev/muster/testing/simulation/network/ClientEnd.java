@@ -91,9 +91,6 @@ final class ClientEnd<Q, R> extends ClientCall<Q, R> {
 
     /** Sends the call on this connection. */
     void begin(Connection connection) {
-        if (stream != null || ended) {
-            return;
-        }
         ServerEnd<?, ?> server = ServerEnd.of(connection, this, method.getFullMethodName());
         ClientStreamTracer.StreamInfo info = ClientStreamTracer.StreamInfo.newBuilder()
                 .setCallOptions(options)

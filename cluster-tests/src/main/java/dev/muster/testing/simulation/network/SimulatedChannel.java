@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.network;
 
+import dev.muster.server.peer.ChannelPool;
 import dev.muster.testing.simulation.kernel.Host;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -10,9 +11,11 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +37,7 @@ final class SimulatedChannel extends ManagedChannel {
     private final Host host;
     private final String address;
     private final Set<ClientEnd<?, ?>> calls = new LinkedHashSet<>();
+    private final Queue<ClientEnd<?, ?>> waiting = new ArrayDeque<>();
     private ConnectivityState state = ConnectivityState.IDLE;
     private @Nullable Connection connection;
     private Status lastFailure = Status.UNAVAILABLE;
@@ -59,8 +63,9 @@ final class SimulatedChannel extends ManagedChannel {
             call.fail(lastFailure);
         } else {
             calls.add(call);
-            if (state == ConnectivityState.READY && connection != null) {
-                call.begin(connection);
+            waiting.add(call);
+            if (state == ConnectivityState.READY) {
+                beginWaitingCalls();
             } else {
                 state = ConnectivityState.CONNECTING;
                 connect();
@@ -70,7 +75,19 @@ final class SimulatedChannel extends ManagedChannel {
 
     void ended(ClientEnd<?, ?> call) {
         calls.remove(call);
+        waiting.remove(call);
+        beginWaitingCalls();
         closeIfUnused();
+    }
+
+    /** A node accepts a limited number of calls on one connection. */
+    private void beginWaitingCalls() {
+        while (state == ConnectivityState.READY
+                && connection != null
+                && !waiting.isEmpty()
+                && calls.size() - waiting.size() < ChannelPool.MAX_CALLS_PER_CONNECTION) {
+            waiting.remove().begin(connection);
+        }
     }
 
     private void connect() {
@@ -91,16 +108,16 @@ final class SimulatedChannel extends ManagedChannel {
             Connection opened = new Connection(network, host, port.get(), this::lost);
             connection = opened;
             // The operating system has accepted it. The channel is ready when the process has answered.
-            opened.toServer(() -> opened.toClient(() -> ready(opened)));
+            opened.toServer(() -> opened.toClient(this::ready));
             closeIfUnused();
         }
     }
 
-    private void ready(Connection opened) {
+    private void ready() {
         connecting = false;
         state = ConnectivityState.READY;
         backoff = FIRST_BACKOFF;
-        List.copyOf(calls).forEach(call -> call.begin(opened));
+        beginWaitingCalls();
     }
 
     private void failed(String why) {
@@ -130,6 +147,7 @@ final class SimulatedChannel extends ManagedChannel {
     }
 
     private void failAll(Status status) {
+        waiting.clear();
         List.copyOf(calls).forEach(call -> call.fail(status));
     }
 

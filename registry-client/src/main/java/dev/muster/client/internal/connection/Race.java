@@ -11,10 +11,12 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,7 @@ final class Race<R> {
     private final UnaryCalls calls;
     private final Backoff backoff;
     private final Function<UnaryCalls.Node, CompletableFuture<R>> operation;
+    private final Supplier<Optional<CompletableFuture<?>>> outage;
     private final Duration time;
     private final CompletableFuture<R> result;
     private final String firstAddress;
@@ -55,14 +58,16 @@ final class Race<R> {
     private String nextAddress;
     private EventLoop.Timer nextAttempt = () -> {};
     private String problem;
+    private boolean waitsForNode;
 
-    /** Completing {@code result} ends the race. */
+    /** Completing {@code result} ends the race. While no node can be reached, {@code outage} gives what to wait for. */
     Race(
             EventLoop loop,
             NodePool nodePool,
             UnaryCalls calls,
             Backoff backoff,
             Function<UnaryCalls.Node, CompletableFuture<R>> operation,
+            Supplier<Optional<CompletableFuture<?>>> outage,
             long deadlineNanos,
             CompletableFuture<R> result) {
         this.loop = loop;
@@ -70,6 +75,7 @@ final class Race<R> {
         this.calls = calls;
         this.backoff = backoff;
         this.operation = operation;
+        this.outage = outage;
         this.time = Duration.ofNanos(Math.max(0, deadlineNanos - loop.nanoTime()));
         this.result = result;
         this.firstAddress = nodePool.readAddress();
@@ -86,6 +92,22 @@ final class Race<R> {
 
     void fail(MusterException failure) {
         result.completeExceptionally(failure);
+    }
+
+    private void retry() {
+        if (result.isDone() || waitsForNode) {
+            return;
+        }
+        outage.get().ifPresentOrElse(this::attemptWhenOver, this::attempt);
+    }
+
+    private void attemptWhenOver(CompletableFuture<?> wait) {
+        waitsForNode = true;
+        Futures.whenDone(wait, (value, failure) -> {
+            waitsForNode = false;
+            nextAddress = nodePool.readAddress();
+            attempt();
+        });
     }
 
     private void attempt() {
@@ -123,7 +145,7 @@ final class Race<R> {
 
     private void attemptAfter(Duration pause) {
         nextAttempt.cancel();
-        nextAttempt = loop.schedule(pause, this::attempt);
+        nextAttempt = loop.schedule(pause, this::retry);
     }
 
     private Duration patience() {

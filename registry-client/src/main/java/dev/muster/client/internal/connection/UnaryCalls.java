@@ -11,13 +11,16 @@ import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Reason;
 import dev.muster.v1.StatusRequest;
+import dev.muster.v1.StatusResponse;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -40,6 +43,9 @@ public final class UnaryCalls {
      */
     private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(100);
 
+    /** After this time the races that wait for a connection try by themselves once. */
+    private static final Duration RECONNECTION_TIME = Duration.ofSeconds(10);
+
     private static final Duration RECENTLY = Duration.ofSeconds(1);
 
     private final EventLoop loop;
@@ -53,6 +59,10 @@ public final class UnaryCalls {
 
     private final Set<Race<?>> races = new LinkedHashSet<>();
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
+    /** The addresses to which a connection has failed since any node has last answered. */
+    private final Set<String> unreachable = new HashSet<>();
+
+    private CompletableFuture<?> reconnection = CompletableFuture.completedFuture(null);
     private String answeredAddress = "";
     private long answeredNanos;
     private boolean closed;
@@ -103,11 +113,25 @@ public final class UnaryCalls {
             return CompletableFuture.completedFuture(null);
         }
         if (probe.isDone()) {
-            probe = race(
-                    loop.nanoTime() + timeout.toNanos() / 2,
-                    node -> node.call(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
+            probe = race(loop.nanoTime() + timeout.toNanos() / 2, UnaryCalls::askForStatus);
         }
         return probe;
+    }
+
+    private static CompletableFuture<StatusResponse> askForStatus(Node node) {
+        return node.call(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    }
+
+    /** While no node can be reached, all races wait for one that looks for a node. Empty if a race can try by itself. */
+    private Optional<CompletableFuture<?>> reconnection() {
+        if (!unreachable.containsAll(nodePool.addresses())) {
+            return Optional.empty();
+        }
+        if (reconnection.isDone()) {
+            reconnection =
+                    race(loop.nanoTime() + RECONNECTION_TIME.toNanos(), UnaryCalls::askForStatus, Optional::empty);
+        }
+        return Optional.of(reconnection);
     }
 
     /** Reads from the node at this address, with one attempt. */
@@ -126,11 +150,18 @@ public final class UnaryCalls {
      * whatever the attempts have changed. Called on the event loop, where the operation runs and the result completes.
      */
     public <R> CompletableFuture<R> race(long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
+        return race(deadlineNanos, operation, this::reconnection);
+    }
+
+    private <R> CompletableFuture<R> race(
+            long deadlineNanos,
+            Function<Node, CompletableFuture<R>> operation,
+            Supplier<Optional<CompletableFuture<?>>> outage) {
         if (closed) {
             return CompletableFuture.failedFuture(ErrorMapper.clientClosed());
         }
         CompletableFuture<R> result = new CompletableFuture<>();
-        Race<R> race = new Race<>(loop, nodePool, this, backoff(), operation, deadlineNanos, result);
+        Race<R> race = new Race<>(loop, nodePool, this, backoff(), operation, outage, deadlineNanos, result);
         races.add(race);
         Futures.whenDone(result, (value, failure) -> races.remove(race));
         race.start();
@@ -197,6 +228,7 @@ public final class UnaryCalls {
                         activeCalls.remove(this);
                         if (value != null) {
                             nodePool.answered(address);
+                            unreachable.clear();
                             answeredAddress = address;
                             answeredNanos = loop.nanoTime();
                         }
@@ -302,11 +334,13 @@ public final class UnaryCalls {
         private void attemptFailed(CallFailure failure) {
             if (failure.answered()) {
                 lastAnswer = failure;
+                unreachable.clear();
                 nodePool.answered(address);
                 if (isNodeSpecific(failure)) {
                     nodePool.requestRefused(address);
                 }
             } else {
+                unreachable.add(address);
                 guard.connectionFailed(address);
                 nodePool.connectionFailed(address, failure);
             }
