@@ -19,10 +19,13 @@ public record Contact(Duration silence, boolean isCutOff) {
     /** Fails with UNAVAILABLE if the node is cut off. */
     public void check() {
         if (isCutOff) {
-            throw Rejection.of(
-                    Reason.REASON_UNAVAILABLE,
-                    "this node has had no contact with a majority for " + silence.toSeconds()
-                            + " s, so its state may be old; ask another one");
+            throw Rejection.of(Reason.REASON_UNAVAILABLE, problem());
         }
+    }
+
+    /** Says why a node that is cut off refuses a request. */
+    public String problem() {
+        return "this node has had no contact with a majority for " + silence.toSeconds()
+                + " s, so its state may be old; ask another one";
     }
 }

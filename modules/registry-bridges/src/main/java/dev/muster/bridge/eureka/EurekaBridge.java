@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.bridge.BridgeResponse;
+import dev.muster.bridge.Contact;
 import dev.muster.bridge.HttpBridge;
 import dev.muster.bridge.View;
 import dev.muster.core.Rejection;
@@ -28,6 +29,9 @@ import java.util.concurrent.CompletableFuture;
  * and tries the other nodes. A client that starts asks for the whole list, and always receives it.
  */
 public final class EurekaBridge implements HttpBridge {
+    /** Not 503: Apache's HTTP client repeats that at the same node after a second, and a short fetch interval ends before the next one. */
+    private static final int CUT_OFF_STATUS = 502;
+
     private static final String BASE = "/eureka";
     private static final String REASON_HEADER = "x-muster-error";
     private static final int MAX_REASON_CHARS = 500;
@@ -46,10 +50,7 @@ public final class EurekaBridge implements HttpBridge {
         BridgeCaller caller = request.caller(BasicToken.of(request));
         return switch (request.method() + " " + path.form()) {
             case "GET apps" -> list(request, caller, path);
-            case "GET apps/delta" -> {
-                caller.contact().check();
-                yield list(request, caller, path);
-            }
+            case "GET apps/delta" -> changes(request, caller, path);
             case "GET apps/APP" -> CompletableFuture.completedFuture(application(request, caller, path.service()));
             case "GET apps/APP/ID" -> CompletableFuture.completedFuture(instance(request, caller, path.instance()));
             case "POST apps/APP" -> register(request, caller, path.service());
@@ -84,6 +85,13 @@ public final class EurekaBridge implements HttpBridge {
     public BridgeResponse error(BridgeRequest request, int status, String reason) {
         ByteString body = request.method().equals("POST") ? ByteString.copyFromUtf8(reason) : ByteString.EMPTY;
         return new BridgeResponse(status, BridgeResponse.TEXT, body, Map.of(REASON_HEADER, headerValue(reason)));
+    }
+
+    private CompletableFuture<BridgeResponse> changes(BridgeRequest request, BridgeCaller caller, EurekaPath path) {
+        Contact contact = caller.contact();
+        return contact.isCutOff()
+                ? CompletableFuture.completedFuture(error(request, CUT_OFF_STATUS, contact.problem()))
+                : list(request, caller, path);
     }
 
     private static String headerValue(String text) {

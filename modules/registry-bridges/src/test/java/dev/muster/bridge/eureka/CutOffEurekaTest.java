@@ -2,15 +2,12 @@
 package dev.muster.bridge.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.bridge.Contact;
 import dev.muster.bridge.States;
 import dev.muster.core.RegistryState;
-import dev.muster.core.Rejection;
-import dev.muster.v1.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +22,11 @@ final class CutOffEurekaTest {
     void clientWithAListIsSentAwayAndOneWithoutGetsIt() {
         Contact cutOff = new Contact(Duration.ofMinutes(1), true);
 
-        assertThatExceptionOfType(Rejection.class)
-                .isThrownBy(() -> get("/eureka/apps/delta", cutOff))
-                .matches(refusal -> refusal.error().getReason() == Reason.REASON_UNAVAILABLE);
+        assertThat(new EurekaBridge()
+                        .answer(new Get("/eureka/apps/delta", cutOff))
+                        .join()
+                        .status())
+                .isEqualTo(502);
         assertThat(get("/eureka/apps", cutOff)).contains("10.0.0.5");
     }
 
