@@ -48,7 +48,8 @@ public final class SimulatedLog {
                 .setEpochId(scheduler.random().nextLong())
                 .setEpochOrdinal(1)
                 .setFeatureLevel(featureLevel)
-                .setSettings(Limits.defaultSettings())
+                // The expiry budget would hold leases beyond the times that the checkers expect.
+                .setSettings(Limits.defaultSettings().toBuilder().setExpiryBudgetPercent(100))
                 .build();
         this.committed = new CommittedLog(scheduler, genesis.getClusterId(), first.read());
         members.forEach(member -> disks.put(member.node(), new Disk(first)));
