@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class SchedulerTest {
+final class SchedulerTest {
     private final Scheduler scheduler = new Scheduler(1);
     private final Host host = scheduler.newHost("a");
     private final List<String> ran = new ArrayList<>();

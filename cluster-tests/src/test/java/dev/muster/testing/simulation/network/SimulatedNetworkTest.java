@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class SimulatedNetworkTest {
+final class SimulatedNetworkTest {
     private static final String ADDRESS = "n1:7000";
     private static final Duration SECOND = Duration.ofSeconds(1);
 

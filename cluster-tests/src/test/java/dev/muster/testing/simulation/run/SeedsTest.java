@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Real clients and services under the faults that seeds choose. {@code -Dsimulation.seeds} changes the number of seeds. */
-class SeedsTest {
+final class SeedsTest {
     private final long firstSeed = Seeds.of("simulation.seed");
 
     @Test
