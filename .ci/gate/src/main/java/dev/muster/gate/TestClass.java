@@ -26,11 +26,11 @@ record TestClass(String path, String module, String name, Set<String> tags) {
         return PATH.matcher(path).matches();
     }
 
-    /** Returns the class in a source file, if it has tests that can run. */
+    /** Returns the class in a source file, if it has tests that can run. A class with a tag may inherit them. */
     static Optional<TestClass> of(String path, String source) {
         Matcher parts = PATH.matcher(path);
         if (!parts.matches()
-                || !TEST.matcher(source).find()
+                || !(TEST.matcher(source).find() || TAG.matcher(source).find())
                 || ABSTRACT.matcher(source).find()) {
             return Optional.empty();
         }
