@@ -20,8 +20,24 @@ put() {
 # Writes the settings of the node. Also writes the files that start it, unless the host uses another release, to which
 # they belong. usage: configure NODE MEMBER..., each member as "peers" prints it
 configure() {
+  if is_new_node; then
+    if ! [[ $home -ef $programs ]]; then use; fi
+    use_peers
+  fi
   write_settings "$@"
   if [[ $home -ef $programs ]]; then write_units; fi
+}
+
+# Whether this host has no node yet, or nothing that starts it. It may have a keeper for services, of any release.
+is_new_node() { ! [[ -e $settings ]] || { ! [[ -e $manifest ]] && ! has_server_unit && has_no_node; }; }
+
+# Makes the keeper use the cluster in "peers". A host for services names its cluster in a variable, which would win.
+use_peers() {
+  local file=/etc/muster/environment
+  if grep -qsE '^[[:space:]]*MUSTER_ENDPOINTS=' "$file"; then
+    sed -E 's/^[[:space:]]*MUSTER_ENDPOINTS=/# With a node on this host, the keeper uses "peers" of muster.yaml.\n# &/' \
+      "$file" | put "$(stat -L -c %a -- "$file")" "$file"
+  fi
 }
 
 # Writes the settings of the node, which uses TLS if it has a certificate. The keeper and the commands read the members

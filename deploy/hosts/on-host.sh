@@ -211,7 +211,7 @@ start() {
   local pid=$keeper_data/keeper.pid
   if runs_without_keeper; then return; fi
   # "stop" has disabled this unit, and the release of this host has no manifest in its place.
-  if ! [[ -e $manifest ]] && has_systemd && systemctl cat muster-server >/dev/null 2>&1; then
+  if ! [[ -e $manifest ]] && has_server_unit; then
     systemctl enable --quiet --now muster-server
     echo "muster-server.service is started"
     return
@@ -219,6 +219,8 @@ start() {
   if ! keeper_runs || [[ $settings -nt $pid || $manifest -nt $pid ]]; then start_keeper; fi
   if [[ $(node_state) != listening ]]; then as_muster keeper start --no-wait "$unit"; fi
 }
+
+has_server_unit() { has_systemd && systemctl cat muster-server >/dev/null 2>&1; }
 
 # Whether systemd runs the node with muster-server.service, as it may be installed by hand.
 runs_without_keeper() { has_systemd && systemctl --quiet is-active muster-server; }

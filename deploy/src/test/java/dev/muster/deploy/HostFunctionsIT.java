@@ -126,6 +126,39 @@ final class HostFunctionsIT {
     }
 
     @Test
+    void hostForServicesGetsTheReleaseAndTheManifestOfItsNewNode() throws Exception {
+        for (boolean interrupted : new boolean[] {false, true}) {
+            succeeds("rm -rf $home $manifest");
+            write("opt/muster/lib/registry-server-8.jar", "");
+            write("etc/muster/keeper/standby.yaml", "argv: [/bin/a]\n");
+            write("etc/muster/environment", "MUSTER_ENDPOINTS=first:7440\nMUSTER_KEEPER_HEAP=64m\n");
+            write(SETTINGS, NODE);
+            if (!interrupted) {
+                Files.delete(root.resolve(SETTINGS));
+            }
+
+            succeeds("has_server_unit() { false; }; " + CONFIGURE);
+
+            assertThat(root.resolve(MANIFEST)).content().contains("server, --config");
+            assertThat(Files.readSymbolicLink(root.resolve("opt/muster"))).hasToString("muster-9");
+            assertThat(Files.readAllLines(root.resolve("etc/muster/environment")))
+                    .contains("MUSTER_KEEPER_HEAP=64m")
+                    .noneMatch(line -> line.startsWith("MUSTER_ENDPOINTS"));
+        }
+    }
+
+    @Test
+    void hostWithANodeKeepsItsReleaseAndItsVariables() throws Exception {
+        succeeds("rm $home");
+        write("opt/muster/lib/registry-server-8.jar", "");
+        write("etc/muster/environment", "MUSTER_ENDPOINTS=alpha:7440\n");
+
+        assertThat(succeeds(CONFIGURE)).as("muster-server.service runs it").isEmpty();
+        write(MANIFEST, FIRST_MANIFEST);
+        assertThat(succeeds("has_server_unit() { false; }; " + CONFIGURE)).isEmpty();
+    }
+
+    @Test
     void unitsThatAReleaseShippedAreReplaced() throws Exception {
         write("opt/muster-8/systemd/muster-keeper.service", "[Unit]\n");
         for (Path shipped : List.of(
