@@ -271,11 +271,16 @@ public interface MusterClient extends AutoCloseable {
     }
 
     /**
-     * Returns the locks that are held, ordered by name. The stream reads them one by one while it is consumed, and throws a
-     * {@link MusterException} if one cannot be read.
+     * Returns the locks that are held, ordered by name. The stream reads them while it is consumed, and throws a
+     * {@link MusterException} if one cannot be read. {@link LockAdmin#list} tells more.
      */
     default Stream<LockHolder> locks() {
         throw new UnsupportedOperationException("this implementation of MusterClient has no locks");
+    }
+
+    /** Returns the administration of locks: list them, and take them away. */
+    default LockAdmin lockAdmin() {
+        throw new UnsupportedOperationException("this implementation of MusterClient cannot manage locks");
     }
 
     /**

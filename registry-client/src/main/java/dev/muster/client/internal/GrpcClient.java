@@ -11,6 +11,7 @@ import dev.muster.client.Consistency;
 import dev.muster.client.Election;
 import dev.muster.client.EventLog;
 import dev.muster.client.Explanations;
+import dev.muster.client.LockAdmin;
 import dev.muster.client.LockHolder;
 import dev.muster.client.LockRequest;
 import dev.muster.client.LookupQuery;
@@ -41,6 +42,7 @@ import dev.muster.client.internal.keyspace.GrpcKeyspaces;
 import dev.muster.client.internal.keyspace.PrefetchedKeys;
 import dev.muster.client.internal.lock.GrpcLocks;
 import dev.muster.client.internal.lock.LockAttempt;
+import dev.muster.client.internal.lock.legacy.InstanceLockAdmin;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
@@ -449,11 +451,16 @@ public final class GrpcClient implements MusterClient {
 
     @Override
     public Stream<LockHolder> locks() {
-        return services(LockAttempt.NAMESPACE, Consistency.LINEARIZABLE)
-                .flatMap(service -> GrpcLocks.holder(lookup(LookupQuery.of(service.service())
-                        .namespace(LockAttempt.NAMESPACE)
-                        .id(LockAttempt.HOLDER)
-                        .withNotServing())));
+        return lockAdmin()
+                .list()
+                .filter(lock -> !lock.revoked())
+                .map(lock -> new LockHolder(lock.name(), lock.owner(), lock.token(), lock.since()));
+    }
+
+    @Override
+    public LockAdmin lockAdmin() {
+        checkOpen();
+        return new InstanceLockAdmin(this);
     }
 
     @Override

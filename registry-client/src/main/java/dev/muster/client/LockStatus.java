@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * A lock that is not free.
+ *
+ * @param name the name of the lock
+ * @param owner the process that has acquired it, as it describes itself
+ * @param token the fencing token, see {@link MusterLock#token}
+ * @param since when the process acquired the lock, according to the leader's clock
+ * @param revoked whether the lock was taken away from this process, and waits for its release or for the end of its time
+ * @param kept whether the lock is not renewed, see {@link MusterLock#keepFor}; false if {@code remainingTime} is empty
+ * @param remainingTime when the lock expires without a renewal; empty if the holder has registered the instance of the lock itself,
+ *     as all holders do below feature level 4
+ * @param waiters the number of contenders in the queue; empty below feature level 4, which has no queue
+ */
+public record LockStatus(
+        String name,
+        String owner,
+        long token,
+        Instant since,
+        boolean revoked,
+        boolean kept,
+        Optional<Duration> remainingTime,
+        OptionalInt waiters) {}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.lock.legacy;
+
+import dev.muster.client.Endpoint;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.ServiceInstance;
+import java.util.List;
+
+/** The lock {@code jobs} is the instance {@code holder} of the service {@code jobs} in the namespace {@code locks}. Stateless. */
+public final class LockInstances {
+    public static final String NAMESPACE = "locks";
+    public static final String HOLDER = "holder";
+
+    /** The metadata of the instance that says who holds the lock. */
+    static final String OWNER = "owner";
+
+    private LockInstances() {}
+
+    /** An instance needs an endpoint. The host shows where the lock is held; nothing listens at the port. */
+    static ServiceInstance holder(String lock, String owner, String host) {
+        return ServiceInstance.of(new InstanceKey(NAMESPACE, lock, HOLDER))
+                .endpoints(List.of(new Endpoint("lock", "none", host, 1)))
+                .metadata(OWNER, owner);
+    }
+
+    /** Incarnations rise within an epoch, and each restore begins a higher epoch. */
+    static long token(long epochOrdinal, long incarnation) {
+        return (epochOrdinal << 48) + incarnation;
+    }
+}
