@@ -100,10 +100,11 @@ final class ReadinessTest {
         survivor.pause();
         wiped.wipe();
         wiped.start();
-        await("the empty node waits for its peers, and is ready for Kubernetes")
+        await("the empty node waits for its peers")
                 .atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> get(wiped, "/readyz").statusCode() == 200);
+                .until(() -> get(wiped, "/livez").statusCode() == 200);
+        assertThat(get(wiped, "/readyz").statusCode()).isEqualTo(503);
         assertThat(get(wiped, TARGETS).statusCode()).isEqualTo(503);
 
         survivor.resume();

@@ -49,7 +49,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +64,6 @@ public final class MusterServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MusterServer.class);
 
     private static final Duration MEMBERSHIP_CHECK_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration DISK_CHECK_INTERVAL = Duration.ofSeconds(1);
-    private static final int DISK_CHECKS_BETWEEN_WARNINGS = 60;
 
     private final ServerConfig config;
     private final Fatal fatal;
@@ -115,8 +112,7 @@ public final class MusterServer implements AutoCloseable {
         LOG.info(
                 "the client port is open at {}",
                 new HostPort(rpc.address().getAddress().getHostAddress(), rpc.port()));
-        NodeProbes probes =
-                new NodeProbes(health, config.peers().size() > 1, folder::identity, () -> Optional.ofNullable(replica));
+        NodeProbes probes = new NodeProbes(health, () -> Optional.ofNullable(replica));
         LocalClients clients = new LocalClients(rpc, catchUp);
         this.bridges = Bridges.open(config, rpc, clients);
         warnings.addAll(bridges.warnings());
@@ -163,8 +159,11 @@ public final class MusterServer implements AutoCloseable {
      * @throws java.io.UncheckedIOException if the node cannot listen on a port
      */
     public static MusterServer start(ServerConfig config, Fatal fatal) throws InterruptedException {
-        DiskSpace space = DiskSpace.of(config.data(), config.diskReserve());
-        awaitDiskSpace(space);
+        return start(config, DiskSpace.of(config.data(), config.diskReserve()), fatal);
+    }
+
+    static MusterServer start(ServerConfig config, DiskSpace space, Fatal fatal) throws InterruptedException {
+        DiskSpaceWait.await(config, space);
         MusterServer server = new MusterServer(config, fatal);
         try {
             server.joinCluster(space);
@@ -172,15 +171,6 @@ public final class MusterServer implements AutoCloseable {
         } catch (InterruptedException | RuntimeException e) {
             server.close();
             throw e;
-        }
-    }
-
-    private static void awaitDiskSpace(DiskSpace space) throws InterruptedException {
-        for (int checks = 0; !space.measure().sufficesToStart(); checks++) {
-            if (checks % DISK_CHECKS_BETWEEN_WARNINGS == 0) {
-                LOG.warn("{}; the node waits and starts as soon as half of disk.reserve is free", space.measure());
-            }
-            TimeUnit.MILLISECONDS.sleep(DISK_CHECK_INTERVAL.toMillis());
         }
     }
 

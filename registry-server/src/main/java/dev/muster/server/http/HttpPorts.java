@@ -77,6 +77,17 @@ public final class HttpPorts implements AutoCloseable {
         return ports;
     }
 
+    /** Opens only the monitoring port, if there is one, with only the probes. For a node that cannot start yet. */
+    public static HttpPorts openProbes(ServerConfig config, Probes probes) {
+        HttpPorts ports = new HttpPorts();
+        Router router = new Router(MonitoringRoutes.probes(probes), Router.NOT_FOUND);
+        config.http()
+                .monitoring()
+                .ifPresent(address ->
+                        ports.open(address, FileDescriptors.MONITORING_PORT, NodeTls.OFF, List.of(), router));
+        return ports;
+    }
+
     private void open(HostPort address, FileDescriptors share, NodeTls tls, Collection<String> hosts, Router router) {
         try {
             HttpPort port =

@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The paths for monitoring systems: {@code /metrics}, {@code /livez} and {@code /readyz}. They need no permission. */
 final class MonitoringRoutes {
@@ -48,10 +49,13 @@ final class MonitoringRoutes {
     }
 
     static List<Router.Route> create(MetricsPage metrics, Probes probes) {
-        return List.of(
-                Router.Route.of(HttpMethod.GET, "/metrics", (exchange, variables) -> respond(exchange, metrics)),
-                probe("/livez", probes::live),
-                probe("/readyz", probes::ready));
+        Router.Route page =
+                Router.Route.of(HttpMethod.GET, "/metrics", (exchange, variables) -> respond(exchange, metrics));
+        return Stream.concat(Stream.of(page), probes(probes).stream()).toList();
+    }
+
+    static List<Router.Route> probes(Probes probes) {
+        return List.of(probe("/livez", probes::live), probe("/readyz", probes::ready));
     }
 
     private static void respond(Exchange exchange, MetricsPage metrics) {

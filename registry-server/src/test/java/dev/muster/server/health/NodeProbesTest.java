@@ -7,18 +7,14 @@ import dev.muster.server.metrics.Probes.Check;
 import dev.muster.server.replica.Replica.Progress;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.ScriptedReplica;
-import dev.muster.server.storage.Identity;
-import dev.muster.server.storage.Identity.Phase;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class NodeProbesTest {
     private final NodeHealth health = new NodeHealth();
     private final ScriptedReplica replica = new ScriptedReplica(Replicas.inline());
-    private Phase phase = Phase.MEMBER;
     private boolean started = true;
-    private NodeProbes probes = probes(true);
+    private final NodeProbes probes = new NodeProbes(health, () -> started ? Optional.of(replica) : Optional.empty());
 
     @Test
     void memberIsReadyWhileItServes() {
@@ -29,28 +25,13 @@ final class NodeProbesTest {
         assertThat(probes.live()).allMatch(Check::passed);
     }
 
+    /** Until a peer answers, an empty node cannot know whether it founds a cluster or replaces a member of one. */
     @Test
-    void nodesOfANewClusterAreReadyBeforeTheyHaveALeader() {
+    void emptyNodeIsNotReadyBeforeItServes() {
         started = false;
-        phase = Phase.FORMATTED;
-        assertReady(true, "the node waits for its peers to found a cluster");
-
-        started = true;
-        phase = Phase.MEMBER;
-        replica.progress(new Progress(0, 0, 0));
-        replica.losesReadiness("it knows no leader");
-        assertReady(true, "the new cluster has not elected a leader yet");
-    }
-
-    @Test
-    void newNodeWithoutPeersIsNotReadyBeforeItLeads() {
-        probes = probes(false);
-        started = false;
-        phase = Phase.FORMATTED;
         assertReady(false, "the node is starting");
 
         started = true;
-        phase = Phase.MEMBER;
         replica.progress(new Progress(0, 0, 0));
         replica.losesReadiness("it knows no leader");
         assertReady(false, "it knows no leader");
@@ -69,7 +50,6 @@ final class NodeProbesTest {
 
     @Test
     void newNodeOfAnExistingClusterIsNotReadyBeforeItIsAMember() {
-        phase = Phase.JOINING;
         health.setMember(false);
         replica.progress(new Progress(0, 0, 0));
         assertReady(false, "it is not a member yet");
@@ -79,14 +59,6 @@ final class NodeProbesTest {
     void degradedNodeIsNotReady() {
         health.setDegraded(Optional.of("the disk has taken no write for 5 s"));
         assertThat(probes.ready()).contains(new Check("health", false, "the disk has taken no write for 5 s"));
-    }
-
-    private NodeProbes probes(boolean hasPeers) {
-        return new NodeProbes(
-                health,
-                hasPeers,
-                () -> new Identity("node-1", "disk-1", "test", "", phase, List.of()),
-                () -> started ? Optional.of(replica) : Optional.empty());
     }
 
     private void assertReady(boolean ready, String text) {
