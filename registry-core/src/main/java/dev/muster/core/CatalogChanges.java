@@ -5,6 +5,7 @@ import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.Tombstone;
+import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.name.InstanceName;
 import dev.muster.internal.v1.Registration;
@@ -16,6 +17,7 @@ import dev.muster.v1.EventType;
 import dev.muster.v1.Instance;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.Result;
+import dev.muster.v1.Status;
 import dev.muster.v1.UpdateRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +89,9 @@ final class CatalogChanges {
                     key,
                     current.incarnation(),
                     draft.clockMillis() - current.toInstance().getRegisteredAtMillis());
+        }
+        if (Locks.appliesTo(draft, key)) {
+            LockChanges.checkRegistration(draft, key, request.getSupersedes());
         }
         byte[] normalized = instance.normalized(draft.rules());
         if (current == null) {
@@ -171,6 +176,16 @@ final class CatalogChanges {
         return incarnation;
     }
 
+    /** Returns the record for a new incarnation without a lease. The caller adds it to the catalog. */
+    static InstanceRecord newInstance(Draft draft, InstanceName key, Instance instance) {
+        checkLimits(draft, draft.catalog.service(key.service()));
+        Instance normalized = instance.toBuilder()
+                .setWeight(Limits.DEFAULT_WEIGHT)
+                .setStatus(Status.STATUS_UP)
+                .build();
+        return newRecord(draft, key, Fingerprint.encode(normalized), 0, draft.nextRevision());
+    }
+
     private static InstanceRecord newRecord(
             Draft draft, InstanceName key, byte[] normalized, long lease, long incarnation) {
         ServiceEntry service = draft.catalog.service(key.service());
@@ -203,6 +218,9 @@ final class CatalogChanges {
     private static long deregisterInstance(Draft draft, DeregisterRequest request) {
         InstanceName key = InstanceName.of(request.getKey());
         InstanceRecord current = requireInstance(draft, key, request.getIncarnation());
+        if (Locks.appliesTo(draft, key) && LockChanges.deregister(draft, current, request.getIncarnation())) {
+            return 0;
+        }
         UndoRecord undo = draft.undoRecord(key, current);
         draft.catalog = draft.catalog.without(key, draft.nextRevision());
         draft.emit(

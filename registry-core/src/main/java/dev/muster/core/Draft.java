@@ -11,6 +11,7 @@ import dev.muster.core.event.OpenPairs;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.lease.Leases;
+import dev.muster.core.lock.LockHolds;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Session;
@@ -48,6 +49,7 @@ final class Draft {
     OpenPairs pairs;
     AccessControl access;
     KeyedResults results;
+    LockHolds locks;
 
     private final RegistryState base;
     private final Command command;
@@ -62,6 +64,7 @@ final class Draft {
     private long nextRevision;
     private long clockMillis;
     private boolean clockJumped;
+    private boolean changedWithoutEvent;
     private int removals;
 
     /** The writer encodes one message after the other, and can be used for further drafts. */
@@ -77,6 +80,7 @@ final class Draft {
         this.pairs = base.pairs();
         this.access = base.access();
         this.results = base.results();
+        this.locks = base.locks();
         this.admittedSessions = base.sessions();
         this.next = base.toBuilder();
         this.settings = base.settings();
@@ -172,6 +176,8 @@ final class Draft {
         pairs = base.pairs();
         access = base.access();
         results = base.results();
+        locks = base.locks();
+        changedWithoutEvent = false;
         next = base.toBuilder();
         settings = base.settings();
         nextRevision = base.revision() + 1;
@@ -208,6 +214,15 @@ final class Draft {
                 type, cause, principal.isEmpty() ? command.getStamp().getNode() : principal, command.getSession());
         events.add(event);
         return event;
+    }
+
+    /** Makes a new revision without an event. Only grants and releases of locks beyond their budget do that. */
+    void changeWithoutEvent() {
+        changedWithoutEvent = true;
+    }
+
+    private boolean createsRevision() {
+        return changedWithoutEvent || !events.isEmpty();
     }
 
     /** Emits an event about an instance that is added, changed or removed. */
@@ -247,7 +262,7 @@ final class Draft {
 
     /** The new revision if the command has changed something so far, otherwise the current one. */
     private long revision() {
-        return events.isEmpty() ? base.revision() : nextRevision();
+        return createsRevision() ? nextRevision() : base.revision();
     }
 
     /** Returns the response of an operation, which is this field of the {@link Result}. It contains only a header. */
@@ -276,8 +291,8 @@ final class Draft {
     /** Builds the outcome of the command. */
     Outcome outcome(CommandResult result) {
         long chain = Fingerprint.mix(base.chain(), fingerprint(command), result.fingerprint());
-        next.sessions(sessions).results(results).chain(chain);
-        return events.isEmpty() ? unchangedOutcome(result) : changedOutcome(result);
+        next.sessions(sessions).results(results).locks(locks).chain(chain);
+        return createsRevision() ? changedOutcome(result) : unchangedOutcome(result);
     }
 
     /**
@@ -299,14 +314,14 @@ final class Draft {
     }
 
     /**
-     * Builds the outcome of a command without events.
+     * Builds the outcome of a command without a new revision.
      *
      * <p>The clock advances with every command, with two exceptions that wait for a command with events: a clock jump,
      * because an event has to report it, and the first setting of the clock, because the cluster does not exist until
      * then.
      *
      * <p>The leases may have changed without an event: an ended lease is removed when other commands have removed or
-     * replaced the last instances under it.
+     * replaced the last instances under it. So may the times of locks.
      */
     private Outcome unchangedOutcome(CommandResult result) {
         boolean keepsClock = clockJumped || base.clusterId().isEmpty() || beginsEpoch();

@@ -93,6 +93,12 @@ final class LeaseChanges {
         return lease;
     }
 
+    /** Whether there are neither instances nor open pairs under the lease. */
+    static boolean isUnused(Draft draft, Lease lease) {
+        return draft.catalog.countUnderLease(lease.id()) == 0
+                && !draft.pairs.underLease(lease.id()).iterator().hasNext();
+    }
+
     /** The result of a command that creates a lease. */
     static CommandResult grantResult(Draft draft, Lease lease) {
         return CommandResult.of(Result.newBuilder()

@@ -176,8 +176,15 @@ public final class Limits {
      */
     public static final int MIN_LOCK_PAUSE_MILLIS = 3_000;
 
-    /** The default TTL of a lock. */
-    public static final int DEFAULT_LOCK_PAUSE_MILLIS = 15_000;
+    public static final int DEFAULT_LOCK_TTL_MILLIS = 15_000;
+
+    /** The pause after a restore outlasts holders with the default TTL. */
+    public static final int DEFAULT_LOCK_PAUSE_MILLIS = DEFAULT_LOCK_TTL_MILLIS;
+
+    /** The longest wait of one request for a lock. */
+    public static final int MAX_LOCK_WAIT_MILLIS = 3_600_000;
+
+    public static final int MAX_LOCKS_PER_PAGE = 1_000;
 
     /** Maximum of the counts in {@link Settings}. Sums of them fit an int. */
     public static final int MAX_SETTING_COUNT = 100_000_000;

@@ -4,20 +4,28 @@ package dev.muster.core;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.lease.Lease;
+import dev.muster.core.lock.LockHolds;
 import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
 import dev.muster.v1.EventType;
 
 /**
- * What a restore does to locks from feature level 4 on. A lock is the instance {@code holder} of a service in the namespace
- * {@code locks}.
+ * The names of locks, and what a restore does to them from feature level 4 on. A lock is the instance {@code holder} of a service in
+ * the namespace {@code locks}.
  *
  * <p>A backup does not know who holds a lock now. So its locks end, and none is granted until the holders had time to notice the
  * restore. This pause is a lease that nobody renews. The leader measures it like any other: on its monotonic clock, and in full
  * again in each term. Stateless.
  */
 public final class Locks {
-    public static final String NAMESPACE = "locks";
+    public static final String NAMESPACE = ServiceName.LOCKS_NAMESPACE;
     public static final String HOLDER = "holder";
+
+    /** The feature level from which the registry knows that these instances are locks. */
+    public static final int FEATURE_LEVEL = 4;
+
+    /** The metadata that describes the holder. */
+    static final String OWNER = "owner";
 
     /** The id of the lease that represents the pause. No revision is that high. */
     static final long PAUSE_LEASE = 1L << 48;
@@ -27,8 +35,23 @@ public final class Locks {
 
     private Locks() {}
 
+    /** The instance of the lock with this name in lower case. */
+    public static InstanceName key(String name) {
+        return new InstanceName(new ServiceName(NAMESPACE, name), HOLDER);
+    }
+
+    public static boolean isLock(InstanceName key) {
+        return key.service().namespace().equals(NAMESPACE) && key.id().equals(HOLDER);
+    }
+
+    /** Whether the rules of locks apply to the instance. */
+    static boolean appliesTo(Draft draft, InstanceName key) {
+        return isLock(key) && draft.base().featureLevel() >= FEATURE_LEVEL;
+    }
+
     /** Removes all locks. Returns their number. */
     static int endAll(Draft draft) {
+        draft.locks = LockHolds.empty();
         int locks = 0;
         for (ServiceEntry service : draft.catalog.servicesAfter(NAMESPACE, "")) {
             if (!service.namespace().equals(NAMESPACE)) {
@@ -55,7 +78,7 @@ public final class Locks {
 
     /** Rejects the registration of a lock during the pause. */
     static void checkNoPause(Draft draft, InstanceName key) {
-        if (key.service().namespace().equals(NAMESPACE) && key.id().equals(HOLDER)) {
+        if (isLock(key)) {
             Lease pause = draft.leases.get(PAUSE_LEASE);
             if (pause != null) {
                 throw Rejection.locksPaused(key.service().service(), pause.ttlMillis());

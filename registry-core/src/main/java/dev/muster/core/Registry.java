@@ -95,6 +95,11 @@ public final class Registry {
             case CLOSE_SESSION -> SessionChanges.close(draft);
             case CHANGE_ACCESS -> AccessChanges.change(draft, command.getChangeAccess());
             case APPEND_EVENT -> ClientEvents.append(draft, command.getAppendEvent());
+            case ACQUIRE_LOCK -> LockChanges.acquire(draft, command.getAcquireLock());
+            case KEEP_LOCK -> LockChanges.keep(draft, command.getKeepLock());
+            case RELEASE_LOCK -> LockChanges.release(draft, command.getReleaseLock());
+            case REVOKE_LOCK -> LockChanges.revoke(draft, command.getRevokeLock());
+            case COUNT_DOWN_LOCK -> LockChanges.countDown(draft, command.getCountDownLock());
             case EXPIRE_LEASES -> LeaseChanges.expire(draft, command.getExpireLeases());
             case RESUME_LEASES -> LeaseChanges.resume(draft, command.getResumeLeases());
             case SWEEP_LEASES -> LeaseChanges.sweep(draft, command.getSweepLeases());

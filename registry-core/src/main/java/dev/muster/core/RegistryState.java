@@ -8,6 +8,7 @@ import dev.muster.core.event.OpenPairs;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.lease.Leases;
+import dev.muster.core.lock.LockHolds;
 import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Sessions;
 import dev.muster.internal.v1.Settings;
@@ -37,6 +38,7 @@ public final class RegistryState {
     private final OpenPairs pairs;
     private final AccessControl access;
     private final KeyedResults results;
+    private final LockHolds locks;
     private final long chain;
     private final StateHash stateHash;
 
@@ -55,6 +57,7 @@ public final class RegistryState {
         this.pairs = builder.pairs;
         this.access = builder.access;
         this.results = builder.results;
+        this.locks = builder.locks;
         this.chain = builder.chain;
         this.stateHash = builder.createsRevision ? StateHash.of(this) : builder.stateHash;
     }
@@ -153,6 +156,10 @@ public final class RegistryState {
         return results;
     }
 
+    public LockHolds locks() {
+        return locks;
+    }
+
     /** The hash chain over all commands and their results, including rejected commands. */
     public long chain() {
         return chain;
@@ -167,7 +174,7 @@ public final class RegistryState {
     }
 
     /**
-     * The hash of the current content. Keyspaces, open pairs, access control and the results of requests with a key are
+     * The hash of the current content. Keyspaces, open pairs, access control, locks and the results of requests with a key are
      * included only if there are any, so that a state without them has the same hash as before these features existed.
      */
     public long contentHash() {
@@ -175,7 +182,8 @@ public final class RegistryState {
         long withKeyspaces = keyspaces.size() == 0 ? base : Fingerprint.mix(base, keyspaces.fingerprint());
         long withPairs = pairs.size() == 0 ? withKeyspaces : Fingerprint.mix(withKeyspaces, pairs.fingerprint());
         long withAccess = access.isEmpty() ? withPairs : Fingerprint.mix(withPairs, access.fingerprint());
-        return results.size() == 0 ? withAccess : Fingerprint.mix(withAccess, results.fingerprint());
+        long withResults = results.size() == 0 ? withAccess : Fingerprint.mix(withAccess, results.fingerprint());
+        return locks.isEmpty() ? withResults : Fingerprint.mix(withResults, locks.fingerprint());
     }
 
     private long baseHash() {
@@ -227,6 +235,7 @@ public final class RegistryState {
         private OpenPairs pairs = OpenPairs.empty();
         private AccessControl access = AccessControl.empty();
         private KeyedResults results = KeyedResults.empty();
+        private LockHolds locks = LockHolds.empty();
         private long chain;
         private StateHash stateHash = StateHash.of(0);
         private boolean createsRevision;
@@ -248,6 +257,7 @@ public final class RegistryState {
             this.pairs = state.pairs;
             this.access = state.access;
             this.results = state.results;
+            this.locks = state.locks;
             this.chain = state.chain;
             this.stateHash = state.stateHash;
         }
@@ -316,6 +326,11 @@ public final class RegistryState {
 
         public Builder results(KeyedResults results) {
             this.results = results;
+            return this;
+        }
+
+        public Builder locks(LockHolds locks) {
+            this.locks = locks;
             return this;
         }
 

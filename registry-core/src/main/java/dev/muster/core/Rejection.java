@@ -125,6 +125,15 @@ public final class Rejection extends RuntimeException {
                         + " s after a restore of the registry, because an earlier holder may still be at work; wait longer");
     }
 
+    /** The lock cannot be granted or changed now. The incarnation is that of its holder, 0 for none. */
+    public static Rejection lockConflict(String lock, String cause, long incarnation) {
+        return withIncarnation(Reason.REASON_CONFLICT, "lock " + lock + ": " + cause, incarnation);
+    }
+
+    static Rejection lockNotFound(String lock, String cause) {
+        return of(Reason.REASON_NOT_FOUND, "lock " + lock + ": " + cause);
+    }
+
     static Rejection revisionConflict(InstanceName key, long expected, long modified, long registered) {
         return withIncarnation(
                 Reason.REASON_CONFLICT,

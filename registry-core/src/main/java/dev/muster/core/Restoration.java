@@ -49,8 +49,7 @@ final class Restoration {
      */
     private static void endUnusedLeases(Draft draft) {
         for (Lease lease : draft.leases.all()) {
-            if (draft.catalog.countUnderLease(lease.id()) == 0
-                    && !draft.pairs.underLease(lease.id()).iterator().hasNext()) {
+            if (LeaseChanges.isUnused(draft, lease)) {
                 draft.leases = draft.leases.without(lease.id());
             }
         }

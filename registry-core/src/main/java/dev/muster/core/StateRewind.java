@@ -3,6 +3,7 @@ package dev.muster.core;
 
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.lease.Leases;
 import dev.muster.core.name.InstanceName;
@@ -43,9 +44,24 @@ public final class StateRewind {
         return newest.toBuilder()
                 .revision(revision)
                 .clockMillis(clockMillis)
-                .catalog(catalog)
+                .catalog(withoutLocksAfter(revision))
                 .leases(leases)
                 .build();
+    }
+
+    /** The grant of a busy lock may have no event. */
+    private Catalog withoutLocksAfter(long revision) {
+        Catalog result = catalog;
+        for (ServiceEntry service : catalog.servicesAfter(Locks.NAMESPACE, "")) {
+            if (!service.namespace().equals(Locks.NAMESPACE)) {
+                break;
+            }
+            InstanceRecord holder = service.instance(Locks.HOLDER);
+            if (holder != null && holder.incarnation() > revision) {
+                result = result.without(holder.key(), revision);
+            }
+        }
+        return result;
     }
 
     private void undo(Event event, Past past) {

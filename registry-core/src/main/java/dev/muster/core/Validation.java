@@ -45,6 +45,7 @@ public final class Validation {
     private final KeyspaceValidation keyspaces = new KeyspaceValidation(this);
     private final EventValidation events = new EventValidation(this);
     private final AccessValidation access = new AccessValidation(this);
+    private final LockValidation locks = new LockValidation(this);
 
     private Validation(int level) {
         this.level = level;
@@ -74,6 +75,10 @@ public final class Validation {
 
     public AccessValidation access() {
         return access;
+    }
+
+    public LockValidation locks() {
+        return locks;
     }
 
     /** Rejects something that a lower feature level does not support. */
@@ -282,12 +287,14 @@ public final class Validation {
     /** Checks a command without its operation. */
     void command(Command command) {
         rejectUnknownFields(command, "command");
-        // Same message as in release 0.1.0, which does not know these fields.
-        if (command.hasSweepLeases()) {
-            requireLevel(2, "field " + Command.SWEEP_LEASES_FIELD_NUMBER + " of command");
-        }
-        if (command.hasChangeAccess()) {
-            requireLevel(2, "field " + Command.CHANGE_ACCESS_FIELD_NUMBER + " of command");
+        int required = switch (command.getOpCase()) {
+            case SWEEP_LEASES, CHANGE_ACCESS -> 2;
+            case ACQUIRE_LOCK, KEEP_LOCK, RELEASE_LOCK, REVOKE_LOCK, COUNT_DOWN_LOCK -> Locks.FEATURE_LEVEL;
+            default -> 1;
+        };
+        if (level < required) {
+            // Same message as in the releases that do not know these fields.
+            throw unsupported("field " + command.getOpCase().getNumber() + " of command");
         }
     }
 

@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.muster.core.catalog.InstanceReader;
 import dev.muster.core.catalog.InstanceValues;
+import dev.muster.core.name.ServiceName;
 import dev.muster.internal.v1.FetchDigestsRequest;
 import dev.muster.internal.v1.FetchEventsRequest;
 import dev.muster.internal.v1.IdentifyRequest;
@@ -15,6 +16,8 @@ import dev.muster.internal.v1.JoinRequest;
 import dev.muster.internal.v1.OpenSession;
 import dev.muster.internal.v1.Registration;
 import dev.muster.internal.v1.ReportRequest;
+import dev.muster.internal.v1.ReportWatchedLocksRequest;
+import dev.muster.v1.AcquireLockRequest;
 import dev.muster.v1.AddMemberRequest;
 import dev.muster.v1.AppendEventRequest;
 import dev.muster.v1.BatchRequest;
@@ -35,6 +38,7 @@ import dev.muster.v1.ListAccessRequest;
 import dev.muster.v1.ListEventsRequest;
 import dev.muster.v1.ListInstancesRequest;
 import dev.muster.v1.ListKeyspacesRequest;
+import dev.muster.v1.ListLocksRequest;
 import dev.muster.v1.ListServicesRequest;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.MembersRequest;
@@ -42,10 +46,13 @@ import dev.muster.v1.NextKeySetRequest;
 import dev.muster.v1.Permission;
 import dev.muster.v1.RaiseFeatureLevelRequest;
 import dev.muster.v1.RegisterRequest;
+import dev.muster.v1.ReleaseLockRequest;
 import dev.muster.v1.RemoveMemberRequest;
+import dev.muster.v1.RenewLockRequest;
 import dev.muster.v1.ResumeKeyspaceRequest;
 import dev.muster.v1.ReturnKeysRequest;
 import dev.muster.v1.RevokeLeaseRequest;
+import dev.muster.v1.RevokeLockRequest;
 import dev.muster.v1.SaveBackupRequest;
 import dev.muster.v1.StateHashRequest;
 import dev.muster.v1.StatusRequest;
@@ -92,6 +99,23 @@ public final class RequestDefinitions {
             onLeader(GrantLeaseRequest.getDefaultInstance(), Permission.PERMISSION_REGISTER),
             onLeader(KeepAliveRequest.getDefaultInstance(), Permission.PERMISSION_REGISTER),
             onLeader(RevokeLeaseRequest.getDefaultInstance(), Permission.PERMISSION_REGISTER),
+            onLeader(
+                    AcquireLockRequest.getDefaultInstance(),
+                    Permission.PERMISSION_REGISTER,
+                    request -> lock(request.getName())),
+            onLeader(
+                    RenewLockRequest.getDefaultInstance(),
+                    Permission.PERMISSION_REGISTER,
+                    request -> lock(request.getName())),
+            onLeader(
+                    ReleaseLockRequest.getDefaultInstance(),
+                    Permission.PERMISSION_REGISTER,
+                    request -> lock(request.getName())),
+            onLeader(
+                    RevokeLockRequest.getDefaultInstance(),
+                    Permission.PERMISSION_REGISTER,
+                    request -> lock(request.getName())),
+            onLeader(ListLocksRequest.getDefaultInstance(), Permission.PERMISSION_READ),
             onLeader(OpenSession.getDefaultInstance(), Permission.PERMISSION_CONNECT),
             onLeader(ClientFrame.getDefaultInstance(), Permission.PERMISSION_CONNECT),
             onLeader(CloseSessionRequest.getDefaultInstance(), Permission.PERMISSION_CONNECT),
@@ -138,6 +162,7 @@ public final class RequestDefinitions {
             onAnyNode(IdentifyRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onLeader(JoinRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onLeader(ReportRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
+            onLeader(ReportWatchedLocksRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onAnyNode(FetchEventsRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onAnyNode(FetchDigestsRequest.getDefaultInstance(), Permission.PERMISSION_NODE));
 
@@ -177,6 +202,10 @@ public final class RequestDefinitions {
         } catch (InvalidProtocolBufferException unreadable) {
             return List.of();
         }
+    }
+
+    private static List<Resource> lock(String name) {
+        return List.of(Resource.service(ServiceName.LOCKS_NAMESPACE, name));
     }
 
     private static List<Resource> keyspace(String name) {

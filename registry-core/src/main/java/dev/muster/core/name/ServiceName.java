@@ -11,6 +11,9 @@ public record ServiceName(String namespace, String service) implements Comparabl
     /** The namespace of a request that contains none. */
     public static final String DEFAULT_NAMESPACE = "default";
 
+    /** The namespace whose services are locks. */
+    public static final String LOCKS_NAMESPACE = "locks";
+
     /**
      * Normalizes the name of a request: an empty namespace means the default one, and the service is converted to lower
      * case.

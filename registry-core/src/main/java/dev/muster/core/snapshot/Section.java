@@ -35,6 +35,10 @@ enum Section {
     PRINCIPALS(14),
     /** {@link dev.muster.internal.v1.KeyedResultRecord}s, the oldest first. Requires feature level 2. */
     RESULTS(15),
+    /** {@link dev.muster.internal.v1.LockRecord}s, ordered by name. Requires feature level 4, like the next section. */
+    LOCKS(16),
+    /** {@link dev.muster.internal.v1.LockBudgetRecord}s, ordered by bucket. */
+    LOCK_BUDGET(17),
     /** Not records, but the length and checksum of everything before. */
     END(255);
 

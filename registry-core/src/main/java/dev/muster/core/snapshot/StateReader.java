@@ -22,6 +22,9 @@ import dev.muster.core.keyspace.Uint128;
 import dev.muster.core.lease.EndedLease;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.lease.Leases;
+import dev.muster.core.lock.EventBudget;
+import dev.muster.core.lock.LockHold;
+import dev.muster.core.lock.LockHolds;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.session.KeyedResult;
@@ -35,6 +38,8 @@ import dev.muster.internal.v1.KeyRangeRecord;
 import dev.muster.internal.v1.KeyedResultRecord;
 import dev.muster.internal.v1.KeyspaceRecord;
 import dev.muster.internal.v1.LeaseRecord;
+import dev.muster.internal.v1.LockBudgetRecord;
+import dev.muster.internal.v1.LockRecord;
 import dev.muster.internal.v1.OutcomeRecord;
 import dev.muster.internal.v1.PairRecord;
 import dev.muster.internal.v1.ServiceRecord;
@@ -68,6 +73,7 @@ final class StateReader implements FrameReader.Sink {
     private OpenPairs pairs = OpenPairs.empty();
     private AccessControl access = AccessControl.empty();
     private KeyedResults results = KeyedResults.empty();
+    private LockHolds locks = LockHolds.empty();
 
     StateReader(RegistryState known) {
         this.known = new KnownState(known);
@@ -91,6 +97,8 @@ final class StateReader implements FrameReader.Sink {
             case ROLES -> access = access.with(AccessRole.parseFrom(record));
             case PRINCIPALS -> access = access.with(Principal.parseFrom(record));
             case RESULTS -> add(KeyedResultRecord.parseFrom(record));
+            case LOCKS -> add(LockRecord.parseFrom(record));
+            case LOCK_BUDGET -> add(LockBudgetRecord.parseFrom(record));
             case END -> throw new IllegalStateException("the end has no records");
         }
     }
@@ -114,6 +122,7 @@ final class StateReader implements FrameReader.Sink {
                 .pairs(pairs)
                 .access(access)
                 .results(results)
+                .locks(locks)
                 .chain(header.getChain())
                 .stateHash(header.getStateHash())
                 .build();
@@ -254,6 +263,22 @@ final class StateReader implements FrameReader.Sink {
     private void add(KeyedResultRecord record) {
         results = results.with(
                 new KeyedResult(record.getOwner(), record.getKey(), record.getDigest(), record.getResult()));
+    }
+
+    private void add(LockRecord record) {
+        LockHold.Holder holder = new LockHold.Holder(
+                record.getOwner(), record.getAcquiredAtMillis(), record.getIdentity(), record.getContender());
+        locks = locks.with(new LockHold(
+                record.getName(),
+                record.getIncarnation(),
+                holder,
+                record.getLogged(),
+                record.getTtlMillis(),
+                record.getKeepSequence()));
+    }
+
+    private void add(LockBudgetRecord record) {
+        locks = locks.with(locks.budget().with(new EventBudget.Bucket(record.getBucket(), record.getFullAtMillis())));
     }
 
     private void addEvent(ByteString record) throws IOException {

@@ -12,6 +12,8 @@ import dev.muster.core.keyspace.KeyRange;
 import dev.muster.core.keyspace.Keyspace;
 import dev.muster.core.lease.EndedLease;
 import dev.muster.core.lease.Lease;
+import dev.muster.core.lock.EventBudget;
+import dev.muster.core.lock.LockHold;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.session.KeyedResult;
 import dev.muster.core.session.Session;
@@ -22,6 +24,8 @@ import dev.muster.internal.v1.KeyRangeRecord;
 import dev.muster.internal.v1.KeyedResultRecord;
 import dev.muster.internal.v1.KeyspaceRecord;
 import dev.muster.internal.v1.LeaseRecord;
+import dev.muster.internal.v1.LockBudgetRecord;
+import dev.muster.internal.v1.LockRecord;
 import dev.muster.internal.v1.OutcomeRecord;
 import dev.muster.internal.v1.PairRecord;
 import dev.muster.internal.v1.ServiceRecord;
@@ -75,7 +79,22 @@ final class StateWriter {
         for (KeyedResult result : state.results().all()) {
             out.write(Section.RESULTS, record(result));
         }
+        writeLocks();
         out.end();
+    }
+
+    private void writeLocks() throws IOException {
+        for (LockHold hold : state.locks().all()) {
+            out.write(Section.LOCKS, record(hold));
+        }
+        for (EventBudget.Bucket bucket : state.locks().budget().buckets()) {
+            out.write(
+                    Section.LOCK_BUDGET,
+                    LockBudgetRecord.newBuilder()
+                            .setBucket(bucket.number())
+                            .setFullAtMillis(bucket.fullAtMillis())
+                            .build());
+        }
     }
 
     private void writeCatalog() throws IOException {
@@ -190,6 +209,20 @@ final class StateWriter {
                 .setKey(result.key())
                 .setDigest(result.digest())
                 .setResult(result.result())
+                .build();
+    }
+
+    private static LockRecord record(LockHold hold) {
+        return LockRecord.newBuilder()
+                .setName(hold.name())
+                .setIncarnation(hold.incarnation())
+                .setOwner(hold.holder().owner())
+                .setAcquiredAtMillis(hold.holder().sinceMillis())
+                .setIdentity(hold.holder().identity())
+                .setContender(hold.holder().contender())
+                .setLogged(hold.logged())
+                .setTtlMillis(hold.ttlMillis())
+                .setKeepSequence(hold.keepSequence())
                 .build();
     }
 

@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core;
+
+import dev.muster.core.catalog.Catalog;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.lease.Lease;
+import dev.muster.core.lease.Leases;
+import dev.muster.core.lock.LockHold;
+import dev.muster.core.lock.LockHolds;
+import dev.muster.v1.Instance;
+import dev.muster.v1.ReleaseLockRequest;
+import dev.muster.v1.RenewLockRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the state says about one lock. The core decides by it, and the leader predicts these decisions with it. Immutable.
+ *
+ * <ul>
+ *   <li>Instance and hold: the lock was granted by {@code Locks/Acquire}.
+ *   <li>Only the instance: its holder has registered it, under a lease of its own.
+ *   <li>Only the hold: the lock was taken away, and its holder may still be at work.
+ * </ul>
+ *
+ * @param name the name in lower case
+ * @param pauseMillis the length of the pause after a restore; 0 if there is none now
+ * @param state supplies the epoch
+ */
+public record LockState(
+        String name,
+        @Nullable InstanceRecord instance,
+        @Nullable LockHold hold,
+        int pauseMillis,
+        RegistryState state) {
+    public static LockState of(RegistryState state, String name) {
+        return of(name, state.catalog(), state.locks(), state.leases(), state);
+    }
+
+    static LockState of(Draft draft, String name) {
+        return of(name, draft.catalog, draft.locks, draft.leases, draft.base());
+    }
+
+    private static LockState of(String name, Catalog catalog, LockHolds holds, Leases leases, RegistryState state) {
+        Lease pause = leases.get(Locks.PAUSE_LEASE);
+        return new LockState(
+                name, catalog.instance(Locks.key(name)), holds.get(name), pause == null ? 0 : pause.ttlMillis(), state);
+    }
+
+    /** Whether the lock can be granted. */
+    public boolean isFree() {
+        return !hasHolder() && pauseMillis == 0;
+    }
+
+    /** Whether somebody holds the lock, or may still rely on it. */
+    public boolean hasHolder() {
+        return instance != null || hold != null;
+    }
+
+    /** Whether the lock was taken away, and its holder may still be at work. */
+    public boolean isRevoked() {
+        return instance == null && hold != null;
+    }
+
+    /** The incarnation of the holder; 0 without one. */
+    public long incarnation() {
+        if (hold != null) {
+            return hold.incarnation();
+        }
+        return instance == null ? 0 : instance.incarnation();
+    }
+
+    /** The fencing token of the holder. Incarnations rise within an epoch, and each restore begins above all earlier tokens. */
+    public long token() {
+        return (state.epochOrdinal() << 48) + incarnation();
+    }
+
+    /** Identifies the holder also among those of other clusters. */
+    public String handle() {
+        return Long.toHexString(state.epochId()) + "-" + Long.toHexString(incarnation());
+    }
+
+    /** The holder. Requires that there is one. */
+    public LockHold.Holder holder() {
+        if (hold != null) {
+            return hold.holder();
+        }
+        if (instance == null) {
+            throw new IllegalStateException("lock " + name + " has no holder");
+        }
+        Instance registered = instance.toInstance();
+        return new LockHold.Holder(
+                registered.getMetadataOrDefault(Locks.OWNER, ""), registered.getRegisteredAtMillis(), "", "");
+    }
+
+    /** Whether the lock was granted to this contender. It may have been taken away since. */
+    public boolean wasGrantedTo(String contender, String identity) {
+        return hold != null
+                && hold.holder().is(identity)
+                && hold.holder().contender().equals(contender);
+    }
+
+    /** Whether the request ends the hold. */
+    public boolean isReleasedBy(ReleaseLockRequest request, String identity) {
+        return request.getHandle().isEmpty()
+                ? wasGrantedTo(request.getContender(), identity)
+                : hasHandle(request.getHandle(), identity);
+    }
+
+    /** Whether the caller holds the lock. */
+    public boolean isHeldBy(String handle, String identity) {
+        return instance != null && hasHandle(handle, identity);
+    }
+
+    /** Whether the request sets a new end of the lock. */
+    public boolean isKeptBy(RenewLockRequest request, String identity) {
+        return hold != null
+                && request.getKeepMillis() != 0
+                && isHeldBy(request.getHandle(), identity)
+                && (request.getKeepSequence() == 0 || request.getKeepSequence() > hold.keepSequence());
+    }
+
+    private boolean hasHandle(String handle, String identity) {
+        return hold != null && hold.holder().is(identity) && handle.equals(handle());
+    }
+
+    /** Says why the lock, which is not free, cannot be granted. */
+    public Rejection conflict(long clockMillis) {
+        if (!hasHolder()) {
+            return Rejection.locksPaused(name, pauseMillis);
+        }
+        LockHold.Holder holder = holder();
+        String owner = holder.owner().isEmpty() ? "an unknown process" : holder.owner();
+        String cause = isRevoked()
+                ? "taken away from " + owner + ", which may still be at work; wait until its time is over, or skip that"
+                        + " with 'muster locks revoke " + name + " --now' if it has stopped"
+                : "held by " + owner + " for " + Math.max(0, clockMillis - holder.sinceMillis()) / 1_000
+                        + " s; wait longer, or release it there";
+        return Rejection.lockConflict(name, cause, incarnation());
+    }
+
+    /** Says why a caller does not hold the lock. */
+    public Rejection notHeld(String handle) {
+        String cause = isRevoked() && handle.equals(handle())
+                ? "it was taken away; stop the work, and then release the lock"
+                : "it has expired, was released or was taken away; stop the work";
+        return Rejection.lockNotFound(name, "not held by this caller: " + cause);
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.lock;
+
+import dev.muster.core.collect.OrderedMap;
+import dev.muster.core.hash.Fingerprint;
+import org.jspecify.annotations.Nullable;
+
+/** All holds on locks, and the budget for their events. The catalog contains the instances of the locks. Immutable. */
+public final class LockHolds {
+    private static final LockHolds EMPTY = new LockHolds(OrderedMap.empty(), 0, EventBudget.full());
+
+    private final OrderedMap<String, LockHold> holds;
+    private final long sum;
+    private final EventBudget budget;
+
+    private LockHolds(OrderedMap<String, LockHold> holds, long sum, EventBudget budget) {
+        this.holds = holds;
+        this.sum = sum;
+        this.budget = budget;
+    }
+
+    public static LockHolds empty() {
+        return EMPTY;
+    }
+
+    /** Whether this is the same as before the first lock. */
+    public boolean isEmpty() {
+        return holds.isEmpty() && budget.isUnused();
+    }
+
+    public int size() {
+        return holds.size();
+    }
+
+    public @Nullable LockHold get(String name) {
+        return holds.get(name);
+    }
+
+    /** All holds, ordered by name. */
+    public Iterable<LockHold> all() {
+        return holds.values();
+    }
+
+    /** The holds whose names follow this one. */
+    public Iterable<LockHold> after(String name) {
+        return holds.valuesAbove(name);
+    }
+
+    public EventBudget budget() {
+        return budget;
+    }
+
+    /** Adds the hold. It replaces the hold on the same lock. */
+    public LockHolds with(LockHold hold) {
+        return new LockHolds(holds.put(hold.name(), hold), sumWithout(hold.name()) + hold.fingerprint(), budget);
+    }
+
+    public LockHolds with(EventBudget changed) {
+        return new LockHolds(holds, sum, changed);
+    }
+
+    public LockHolds without(String name) {
+        return new LockHolds(holds.remove(name), sumWithout(name), budget);
+    }
+
+    public long fingerprint() {
+        return Fingerprint.mix(holds.size(), sum, budget.fingerprint());
+    }
+
+    private long sumWithout(String name) {
+        LockHold hold = holds.get(name);
+        return hold == null ? sum : sum - hold.fingerprint();
+    }
+}
