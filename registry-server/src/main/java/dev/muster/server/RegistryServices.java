@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server;
 
+import dev.muster.core.Locks;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.lease.LeaseReaper;
 import dev.muster.server.lease.LeaseSweeper;
+import dev.muster.server.lock.LockTable;
+import dev.muster.server.lock.WatchReporter;
 import dev.muster.server.membership.FeatureLevelUpgrade;
 import dev.muster.server.membership.MemberChanges;
 import dev.muster.server.metrics.ServiceMetrics;
@@ -15,13 +18,14 @@ import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.RpcServices;
+import dev.muster.server.rpc.lock.LockService;
 import dev.muster.server.rpc.service.Backend;
 import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.Platform;
 import dev.muster.server.watch.WatchHub;
 
 /**
- * The components that work on the replica of a node: lease expiry, watches, event history, backups and membership changes.
+ * The components that work on the replica of a node: lease expiry, locks, watches, event history, backups and membership changes.
  * {@link #start} also makes them available on the client port. Thread-safe.
  */
 public final class RegistryServices implements AutoCloseable {
@@ -46,12 +50,17 @@ public final class RegistryServices implements AutoCloseable {
         LeaseSweeper.start(replica, leaseLoop);
         WatchHub watches =
                 WatchHub.start(replica, freshness, watchLoop, rpc.node().groupId(), metrics::onWatchesUpdated);
+        LockTable locks = LockTable.start(replica, leaseLoop, platform::epochMillis);
+        WatchReporter.start(
+                replica, () -> watches.watchedServices(Locks.NAMESPACE), locks, calls::reportWatchedLocks, watchLoop);
         this.events = EventHistory.start(replica, options, eventLoop);
         rpc.serve(
                 new Backend(
                         replica,
                         freshness,
                         keepAlives,
+                        new LockService(replica, locks),
+                        locks::watched,
                         watches,
                         events,
                         EntryTail.start(replica),

@@ -7,6 +7,8 @@ import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.http.json.MessageWriter;
 import dev.muster.v1.AccessGrpc;
+import dev.muster.v1.AcquireLockRequest;
+import dev.muster.v1.AcquireLockResponse;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.EventsGrpc;
 import dev.muster.v1.Instance;
@@ -16,11 +18,13 @@ import dev.muster.v1.KeyspacesGrpc;
 import dev.muster.v1.LeasesGrpc;
 import dev.muster.v1.ListEventsRequest;
 import dev.muster.v1.ListEventsResponse;
+import dev.muster.v1.LocksGrpc;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.LookupResponse;
 import dev.muster.v1.RegistryGrpc;
 import io.grpc.MethodDescriptor;
 import io.netty.handler.codec.http.HttpMethod;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +35,8 @@ final class ApiRoutes {
     private static final String SERVICE = SERVICES + "/{service}";
     private static final String INSTANCE = SERVICE + "/{id}";
     private static final String LEASES = "/v1/leases";
+    private static final String LOCKS = "/v1/locks";
+    private static final String LOCK = LOCKS + "/{lock=name}";
     private static final String KEYSPACES = "/v1/keyspaces";
     private static final String KEYSPACE = KEYSPACES + "/{keyspace}";
     private static final String MEMBERS = "/v1/members";
@@ -48,6 +54,7 @@ final class ApiRoutes {
         ApiRoutes api = new ApiRoutes(calls);
         api.addServices();
         api.addLeases();
+        api.addLocks();
         api.addKeyspaces();
         api.addEvents();
         api.addCluster();
@@ -123,6 +130,20 @@ final class ApiRoutes {
                 LEASES + "/{lease}",
                 "Ends a lease and removes its instances.",
                 LeasesGrpc.getRevokeMethod());
+    }
+
+    private void addLocks() {
+        add(HttpMethod.GET, LOCKS, "Lists the locks that are not free.", LocksGrpc.getListMethod());
+        routes.add(ApiRoute.of(
+                HttpMethod.POST,
+                LOCK + "/acquire",
+                "Waits for a lock, in the order of arrival. Returns its fencing token.",
+                LocksGrpc.getAcquireMethod(),
+                AcquireLockResponse.getDefaultInstance(),
+                this::acquire));
+        add(HttpMethod.POST, LOCK + "/renew", "Extends a lock. Fails if it is lost.", LocksGrpc.getRenewMethod());
+        add(HttpMethod.POST, LOCK + "/release", "Releases a lock, or leaves its queue.", LocksGrpc.getReleaseMethod());
+        add(HttpMethod.POST, LOCK + "/revoke", "Takes a lock away from its holder.", LocksGrpc.getRevokeMethod());
     }
 
     private void addKeyspaces() {
@@ -201,6 +222,17 @@ final class ApiRoutes {
             throw Rejection.leaseUnknown(response.getUnknown(0));
         }
         return response;
+    }
+
+    private void acquire(Exchange exchange, Map<String, String> variables) {
+        AcquireLockRequest request =
+                Parameters.of(exchange, variables).toRequest(AcquireLockRequest.getDefaultInstance());
+        calls.waiting(
+                LocksGrpc.getAcquireMethod(),
+                request,
+                Duration.ofMillis(Integer.toUnsignedLong(request.getWaitMillis())),
+                exchange,
+                response -> exchange.respond(Response.json(MessageWriter.toJson(response))));
     }
 
     private void events(Exchange exchange, Map<String, String> variables) {

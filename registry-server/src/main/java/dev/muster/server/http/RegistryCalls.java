@@ -12,6 +12,8 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.netty.handler.codec.http.HttpMethod;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Calls the registry for HTTP requests. Thread-safe. */
@@ -28,7 +30,19 @@ final class RegistryCalls {
      */
     <Q extends Message, R extends Message> void unary(
             MethodDescriptor<Q, R> method, Q request, Exchange exchange, Consumer<R> onResponse) {
-        var unused = calls.unary(method, request, exchange.caller()).whenComplete((response, failure) -> {
+        respond(calls.unary(method, request, exchange.caller()), exchange, onResponse);
+    }
+
+    /** Like {@link #unary} for a method that may wait for this time. The call ends if the client closes its connection. */
+    <Q extends Message, R extends Message> void waiting(
+            MethodDescriptor<Q, R> method, Q request, Duration wait, Exchange exchange, Consumer<R> onResponse) {
+        CompletableFuture<R> answer = calls.unary(method, request, exchange.caller(), wait);
+        exchange.whenCancelled(() -> answer.cancel(false));
+        respond(answer, exchange, onResponse);
+    }
+
+    private static <R> void respond(CompletableFuture<R> answer, Exchange exchange, Consumer<R> onResponse) {
+        var unused = answer.whenComplete((response, failure) -> {
             if (failure != null) {
                 exchange.respond(ErrorBody.of(error(exchange, failure)));
                 return;

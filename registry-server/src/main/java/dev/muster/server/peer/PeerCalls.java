@@ -12,6 +12,8 @@ import dev.muster.internal.v1.JoinResponse;
 import dev.muster.internal.v1.PeersGrpc;
 import dev.muster.internal.v1.ReportRequest;
 import dev.muster.internal.v1.ReportResponse;
+import dev.muster.internal.v1.ReportWatchedLocksRequest;
+import dev.muster.internal.v1.ReportWatchedLocksResponse;
 import dev.muster.server.founding.PeerDiscovery;
 import dev.muster.server.history.EventPeers;
 import dev.muster.server.replica.ReplicaException;
@@ -73,6 +75,14 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
                         .withDeadline(connector.deadlineAfter(REPORT_TIMEOUT))
                         .report(request, answer))
                 .thenApply(reported -> null);
+    }
+
+    /** Tells the leader at host:port which locks are watched here. */
+    public CompletableFuture<ReportWatchedLocksResponse> reportWatchedLocks(
+            String address, ReportWatchedLocksRequest request) {
+        return call(answer -> PeersGrpc.newStub(channel(address))
+                .withDeadline(connector.deadlineAfter(REPORT_TIMEOUT))
+                .reportWatchedLocks(request, answer));
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.EventsGrpc;
 import dev.muster.v1.KeyspacesGrpc;
 import dev.muster.v1.LeasesGrpc;
+import dev.muster.v1.LocksGrpc;
 import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.SessionsGrpc;
 import dev.muster.v1.WatchGrpc;
@@ -32,6 +33,7 @@ final class CallTracer extends ServerStreamTracer.Factory {
             LeasesGrpc.getServiceDescriptor(),
             SessionsGrpc.getServiceDescriptor(),
             WatchGrpc.getServiceDescriptor(),
+            LocksGrpc.getServiceDescriptor(),
             KeyspacesGrpc.getServiceDescriptor(),
             EventsGrpc.getServiceDescriptor(),
             ClusterGrpc.getServiceDescriptor(),

@@ -12,6 +12,7 @@ import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.service.OpenCalls;
 import dev.muster.server.rpc.service.Unary;
 import dev.muster.server.task.Platform;
+import dev.muster.v1.LocksGrpc;
 import dev.muster.v1.Reason;
 import io.grpc.CallOptions;
 import io.grpc.Context;
@@ -127,7 +128,10 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
     private <ReqT, RespT> ServerCall.Listener<ReqT> forward(ServerCall<ReqT, RespT> call, String address) {
         MethodDescriptor<ReqT, RespT> method = call.getMethodDescriptor();
         CallOptions options = CallOptions.DEFAULT;
-        if (method.getType().clientSendsOneMessage() && Context.current().getDeadline() == null) {
+        // The leader ends a wait for a lock, and this node ends the call if it loses that leader.
+        boolean waits =
+                method.getFullMethodName().equals(LocksGrpc.getAcquireMethod().getFullMethodName());
+        if (method.getType().clientSendsOneMessage() && Context.current().getDeadline() == null && !waits) {
             options = options.withDeadline(link.deadlineAfter(Unary.DEFAULT_DEADLINE));
         }
         ForwardedCall<ReqT, RespT> forwarded =

@@ -79,9 +79,22 @@ public final class LocalCalls implements AutoCloseable {
      * {@link #TIMEOUT}.
      */
     public <Q, R> CompletableFuture<R> unary(MethodDescriptor<Q, R> method, Q request, LocalCaller caller) {
+        return unary(method, request, caller, Duration.ZERO);
+    }
+
+    /** Calls a method that may wait for this time in addition. Cancelling the result cancels the call. */
+    public <Q, R> CompletableFuture<R> unary(
+            MethodDescriptor<Q, R> method, Q request, LocalCaller caller, Duration wait) {
         CompletableFuture<R> result = new CompletableFuture<>();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-        ClientCalls.asyncUnaryCall(call(method, options, caller), request, new StreamObserver<R>() {
+        CallOptions options =
+                CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.plus(wait).toNanos(), TimeUnit.NANOSECONDS);
+        ClientCall<Q, R> call = call(method, options, caller);
+        var unused = result.whenComplete((response, failure) -> {
+            if (result.isCancelled()) {
+                call.cancel("the client has gone", null);
+            }
+        });
+        ClientCalls.asyncUnaryCall(call, request, new StreamObserver<R>() {
             private @Nullable R response;
 
             @Override

@@ -149,6 +149,7 @@ public final class RpcServices {
         for (BindableService service : List.of(
                 new RegistryService(reads, writes, unary),
                 new LeaseService(backend.replica(), backend.keepAlives(), writes, unary),
+                backend.locks(),
                 new KeyspaceService(reads, writes, unary),
                 sessions,
                 cluster,

@@ -242,7 +242,7 @@ final class RegistryServiceTest {
     }
 
     @Test
-    void locksCanBeLeftOut() {
+    void onlyAListOfTheirNamespaceHasLocks() {
         for (String key : List.of("locks/billing/holder", "locks/doors/door-1", "default/jobs/holder")) {
             String[] names = key.split("/", -1);
             RegisterRequest.Builder request = Replicas.register(names[1], names[2], 0).toBuilder();
@@ -251,8 +251,17 @@ final class RegistryServiceTest {
         }
 
         ListServicesRequest.Builder all = ListServicesRequest.newBuilder();
-        assertThat(names(all)).containsExactly("jobs", "billing", "doors");
-        assertThat(names(all.setWithoutLocks(true))).containsExactly("jobs", "doors");
+        assertThat(names(all)).containsExactly("jobs", "doors");
+        assertThat(names(all.setNamespace("locks"))).containsExactly("billing", "doors");
+        assertThat(names(all.setWithoutLocks(true))).containsExactly("doors");
+        ListInstancesRequest.Builder instances = ListInstancesRequest.newBuilder();
+        assertThat(node.registry().listInstances(instances.build()).getInstancesList())
+                .extracting(instance -> instance.getKey().getService())
+                .containsExactly("jobs", "doors");
+        assertThat(node.registry()
+                        .listInstances(instances.setNamespace("locks").build())
+                        .getInstancesCount())
+                .isEqualTo(2);
     }
 
     private List<String> names(ListServicesRequest.Builder request) {

@@ -15,6 +15,7 @@ final class FieldLimits {
             "muster.v1.Instance.endpoints",
             "muster.v1.BatchRequest.changes",
             "muster.v1.NextKeySetRequest.size",
+            "muster.v1.RenewLockRequest.handle",
             "muster.v1.NumberRange.first",
             "muster.v1.NumberRange.last",
             "muster.v1.ResumeKeyspaceRequest.from");
@@ -29,6 +30,10 @@ final class FieldLimits {
             entry("muster.v1.Endpoint.port", range(1, Limits.MAX_PORT)),
             entry("muster.v1.BatchRequest.changes", Map.of("minItems", 1, "maxItems", Limits.MAX_BATCH_CHANGES)),
             entry("muster.v1.KeepAliveRequest.leases", Map.of("maxItems", Limits.MAX_LEASES_PER_KEEP_ALIVE)),
+            entry("muster.v1.AcquireLockRequest.ttl_millis", range(0, Limits.MAX_TTL_MILLIS)),
+            entry("muster.v1.AcquireLockRequest.wait_millis", range(0, Limits.MAX_LOCK_WAIT_MILLIS)),
+            entry("muster.v1.RenewLockRequest.keep_millis", range(0, Limits.MAX_TTL_MILLIS)),
+            entry("muster.v1.ListLocksRequest.limit", range(0, Limits.MAX_LOCKS_PER_PAGE)),
             entry("muster.v1.NextKeySetRequest.size", range(1, Limits.MAX_KEYSET_SIZE)),
             entry("muster.v1.ListServicesRequest.page_size", range(0, Limits.MAX_PAGE_SIZE)),
             entry("muster.v1.ListInstancesRequest.page_size", range(0, Limits.MAX_PAGE_SIZE)),

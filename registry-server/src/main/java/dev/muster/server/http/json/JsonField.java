@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Names are in camel case.
  *   <li>Times are strings in the form of RFC 3339, and their names do not end with "Millis".
  *   <li>Constants are in lower case, without the name of their type.
- *   <li>Counters, revisions and leases are numbers. Random 64-bit values and the numbers of keyspaces are strings, because
- *       many JSON parsers round numbers to 53 bits.
+ *   <li>Counters, revisions and leases are numbers. Random 64-bit values, fencing tokens and the numbers of keyspaces are
+ *       strings, because many JSON parsers round numbers to 53 bits.
  * </ul>
  *
  * @param parents the fields that lead from the message to the message with the field; empty for a field of the message
@@ -42,6 +42,8 @@ record JsonField(List<FieldDescriptor> parents, FieldDescriptor field, String na
         CONSTANT,
         /** A number of a keyspace, in decimal. */
         KEY,
+        /** A fencing token, in decimal. */
+        TOKEN,
         /** A revision or a time. */
         MOMENT,
         /** An object with any names and strings as values. */
@@ -70,6 +72,7 @@ record JsonField(List<FieldDescriptor> parents, FieldDescriptor field, String na
             case BYTES -> Kind.BYTES;
             case ENUM -> Kind.CONSTANT;
             case FIXED64 -> Kind.BITS;
+            case UINT64 -> field.getName().equals("token") ? Kind.TOKEN : Kind.INTEGER;
             case INT64 -> DURATIONS.contains(field.getFullName()) ? Kind.INTEGER : Kind.TIME;
             case MESSAGE ->
                 switch (field.getMessageType().getFullName()) {

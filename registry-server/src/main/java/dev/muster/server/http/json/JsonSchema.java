@@ -117,6 +117,7 @@ public final class JsonSchema {
             case BYTES -> formatted("byte");
             case CONSTANT -> constants(field);
             case KEY -> described("string", "a decimal number of up to 128 bits");
+            case TOKEN -> described("string", "a decimal number of up to 64 bits");
             case MOMENT -> described("string", "a revision, or a time in the form of RFC 3339");
             case PAIRS -> pairs();
             case OBJECT -> reference(field.field().getMessageType());

@@ -133,7 +133,7 @@ public final class MessageReader {
         return switch (field.kind()) {
             case TEXT -> text;
             case FLAG -> flag(path, text, field);
-            case INTEGER -> integer(path, text, field);
+            case INTEGER, TOKEN -> integer(path, text, field);
             case TIME -> time(path, text, field);
             case BYTES -> bytes(path, text, field);
             case CONSTANT -> constant(path, text, field);
@@ -249,7 +249,7 @@ public final class MessageReader {
         return switch (field.kind()) {
             case TEXT -> "a string";
             case FLAG -> "true or false";
-            case INTEGER ->
+            case INTEGER, TOKEN ->
                 "a number from 0 to "
                         + (field.field().getJavaType() == FieldDescriptor.JavaType.LONG ? "2^64-1" : "2^32-1");
             case BITS -> "16 hexadecimal digits";

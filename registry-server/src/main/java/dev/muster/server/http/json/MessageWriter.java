@@ -80,6 +80,7 @@ public final class MessageWriter {
             case BYTES -> json.value(Base64.getEncoder().encodeToString(((ByteString) value).toByteArray()));
             case CONSTANT -> json.value(JsonField.constant((EnumValueDescriptor) value));
             case KEY -> json.value(Uint128.of((Number) value).toString());
+            case TOKEN -> json.value(Long.toUnsignedString((long) value));
             case MOMENT -> writeMoment((Moment) value, json);
             case PAIRS -> writePairs((List<?>) value, json);
             case OBJECT -> write((Message) value, json);

@@ -4,6 +4,7 @@ package dev.muster.server.rpc.access;
 import dev.muster.server.replica.Statuses;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.LeasesGrpc;
+import dev.muster.v1.LocksGrpc;
 import dev.muster.v1.SessionsGrpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -14,12 +15,14 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Rejects calls of a caller that sends too many requests. Calls that renew leases are counted, but never rejected, so that an
- * overload does not remove healthy instances. A session is slowed down by its {@link SessionHandler}. Thread-safe.
+ * Rejects calls of a caller that sends too many requests. Calls that renew leases, or renew or release locks, are counted but
+ * never rejected, so that an overload neither removes healthy instances nor blocks locks. A session is slowed down by its {@link SessionHandler}. Thread-safe.
  */
 public final class RateInterceptor implements ServerInterceptor {
     private static final Set<String> RENEWALS = Set.of(
             LeasesGrpc.getKeepAliveMethod().getFullMethodName(),
+            LocksGrpc.getRenewMethod().getFullMethodName(),
+            LocksGrpc.getReleaseMethod().getFullMethodName(),
             SessionsGrpc.getOpenMethod().getFullMethodName());
 
     private final RequestRates rates;

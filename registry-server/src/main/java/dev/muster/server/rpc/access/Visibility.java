@@ -12,8 +12,11 @@ import dev.muster.v1.Permission;
 /** Decides which parts of a list a caller may see. Uses the current rules, also for historical data. Immutable. */
 public record Visibility(AccessControl access, String identity) {
     public boolean includes(ServiceEntry service) {
-        return access.allows(
-                identity, Permission.PERMISSION_READ, new Resource(service.namespace(), service.service()));
+        return includes(service.namespace(), service.service());
+    }
+
+    public boolean includes(String namespace, String service) {
+        return access.allows(identity, Permission.PERMISSION_READ, new Resource(namespace, service));
     }
 
     public boolean includes(Keyspace keyspace) {

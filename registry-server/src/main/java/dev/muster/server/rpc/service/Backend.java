@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
+import dev.muster.internal.v1.ReportWatchedLocksRequest;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.lease.KeepAlives;
@@ -9,17 +10,22 @@ import dev.muster.server.membership.MemberChanges;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.watch.WatchHub;
+import io.grpc.BindableService;
 import java.util.function.Consumer;
 
 /**
  * The components of a node that the services of the client port use.
  *
+ * @param locks the service for locks
+ * @param watchedLocks takes the reports of other nodes
  * @param reports appends a text to the log of the node and to the event log
  */
 public record Backend(
         Replica replica,
         Freshness freshness,
         KeepAlives keepAlives,
+        BindableService locks,
+        Consumer<ReportWatchedLocksRequest> watchedLocks,
         WatchHub watches,
         EventHistory events,
         EntryTail entries,

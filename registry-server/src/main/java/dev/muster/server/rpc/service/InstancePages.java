@@ -61,7 +61,8 @@ final class InstancePages {
             if (isFull || !isWanted) {
                 break;
             }
-            isFull = visibility.includes(service) && !add(service, "");
+            boolean isListed = !request.getNamespace().isEmpty() || !ServicePages.isLock(service);
+            isFull = isListed && visibility.includes(service) && !add(service, "");
         }
         return isFull
                 ? page.setNextPageToken(PageToken.of(

@@ -47,6 +47,16 @@ public final class Unary {
         finish(observer, within(start(work)).handle((result, failure) -> respond(result, failure, response)));
     }
 
+    /**
+     * Completes a call whose work ends by itself, on the thread that completes it. If the caller goes or its deadline passes, the work
+     * is cancelled.
+     */
+    public static <T> void untilCancelled(StreamObserver<T> observer, Supplier<CompletableFuture<T>> work) {
+        CompletableFuture<T> answer = start(work);
+        ((ServerCallStreamObserver<T>) observer).setOnCancelHandler(() -> answer.cancel(false));
+        var unused = answer.whenComplete((value, failure) -> answer(observer, value, failure));
+    }
+
     private <T> void finish(StreamObserver<T> observer, CompletableFuture<T> answer) {
         if (answer.isDone()) {
             var unused = answer.whenComplete((value, failure) -> answer(observer, value, failure));

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.lock;
+
+import dev.muster.core.lock.LockHold;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Measures the hold on one lock on the leader's monotonic clock, within one term. Confined to the event loop. */
+final class HoldTimer {
+    private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** The time of a kept lock is stored after a twentieth of it, within these limits. A new leader adds at most that much. */
+    private static final long MIN_COUNT_INTERVAL = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long MAX_COUNT_INTERVAL = TimeUnit.SECONDS.toNanos(10);
+
+    private @Nullable LockHold hold;
+    private long deadline;
+    private long nextCount;
+
+    /** Gives a new hold, or one with a new end, its full time. */
+    void follow(@Nullable LockHold current, long now) {
+        LockHold before = hold;
+        hold = current;
+        if (current != null
+                && (before == null
+                        || before.incarnation() != current.incarnation()
+                        || before.keepSequence() != current.keepSequence())) {
+            deadline = now + current.ttlMillis() * MILLISECOND;
+            counted(now);
+        }
+    }
+
+    /** Extends the hold unless it is kept. Returns for how long after {@code arrival} it lasts, also under a later leader. */
+    long renew(long arrival) {
+        if (hold == null) {
+            return 0;
+        }
+        long ttl = hold.ttlMillis() * MILLISECOND;
+        if (!hold.kept()) {
+            deadline = Math.max(deadline, arrival + ttl);
+        }
+        return Math.min(ttl, deadline - arrival);
+    }
+
+    boolean hasHold() {
+        return hold != null;
+    }
+
+    boolean isOver(long now) {
+        return hold != null && now >= deadline;
+    }
+
+    /** Whether the hold is over, or its remaining time should be stored. */
+    boolean isDue(long now) {
+        return isOver(now) || (hold != null && hold.kept() && now >= nextCount);
+    }
+
+    /** Rounded up, so 0 only if the hold is over. */
+    int remainingMillis(long now) {
+        return hold == null ? 0 : (int) ((Math.max(0, deadline - now) + MILLISECOND - 1) / MILLISECOND);
+    }
+
+    /** Notes that the state has the remaining time of this moment. */
+    void counted(long now) {
+        nextCount = now + Math.max(MIN_COUNT_INTERVAL, Math.min(MAX_COUNT_INTERVAL, (deadline - now) / 20));
+    }
+
+    /** The time that a holder is told. The clocks of two machines may differ in speed by a thousandth. */
+    static int validMillis(long nanos) {
+        return (int) (Math.max(0, nanos - nanos / 1_000) / MILLISECOND);
+    }
+}

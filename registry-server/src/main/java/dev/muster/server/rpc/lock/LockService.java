@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.lock;
+
+import dev.muster.core.Locks;
+import dev.muster.core.Validation;
+import dev.muster.internal.v1.Stamp;
+import dev.muster.server.lock.LockTable;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.rpc.access.Caller;
+import dev.muster.server.rpc.access.Visibility;
+import dev.muster.server.rpc.service.Unary;
+import dev.muster.server.rpc.service.WriteRules;
+import dev.muster.v1.AcquireLockRequest;
+import dev.muster.v1.AcquireLockResponse;
+import dev.muster.v1.ListLocksRequest;
+import dev.muster.v1.ListLocksResponse;
+import dev.muster.v1.LocksGrpc;
+import dev.muster.v1.ReleaseLockRequest;
+import dev.muster.v1.ReleaseLockResponse;
+import dev.muster.v1.RenewLockRequest;
+import dev.muster.v1.RenewLockResponse;
+import dev.muster.v1.RevokeLockRequest;
+import dev.muster.v1.RevokeLockResponse;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Locks. Thread-safe. */
+public final class LockService extends LocksGrpc.LocksImplBase {
+    private final Replica replica;
+    private final LockTable locks;
+
+    public LockService(Replica replica, LockTable locks) {
+        this.replica = replica;
+        this.locks = locks;
+    }
+
+    @Override
+    public void acquire(AcquireLockRequest request, StreamObserver<AcquireLockResponse> observer) {
+        serve(observer, rules -> rules.locks().acquire(request), stamp -> locks.acquire(withOwner(request), stamp));
+    }
+
+    @Override
+    public void renew(RenewLockRequest request, StreamObserver<RenewLockResponse> observer) {
+        serve(observer, rules -> rules.locks().renew(request), stamp -> locks.renew(request, stamp));
+    }
+
+    @Override
+    public void release(ReleaseLockRequest request, StreamObserver<ReleaseLockResponse> observer) {
+        serve(observer, rules -> rules.locks().release(request), stamp -> locks.release(request, stamp));
+    }
+
+    @Override
+    public void revoke(RevokeLockRequest request, StreamObserver<RevokeLockResponse> observer) {
+        serve(observer, rules -> rules.locks().revoke(request), stamp -> locks.revoke(request, stamp));
+    }
+
+    @Override
+    public void list(ListLocksRequest request, StreamObserver<ListLocksResponse> observer) {
+        Unary.untilCancelled(observer, () -> {
+            WriteRules.check(replica, rules -> rules.locks().list(request));
+            Visibility visibility =
+                    new Visibility(replica.state().access(), Caller.current().identity());
+            return locks.list(request, name -> visibility.includes(Locks.NAMESPACE, name));
+        });
+    }
+
+    private <R> void serve(
+            StreamObserver<R> observer, Consumer<Validation> rule, Function<Stamp, CompletableFuture<R>> call) {
+        Unary.untilCancelled(observer, () -> {
+            WriteRules.check(replica, rule);
+            return call.apply(Caller.current().stamp());
+        });
+    }
+
+    private static AcquireLockRequest withOwner(AcquireLockRequest request) {
+        return request.getOwner().isEmpty()
+                ? request.toBuilder()
+                        .setOwner(Caller.current().stamp().getPrincipal())
+                        .build()
+                : request;
+    }
+}
