@@ -9,6 +9,7 @@ import dev.muster.bench.system.CachedLookup;
 import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.Leases;
+import dev.muster.bench.system.LockClient;
 import dev.muster.bench.system.Node;
 import dev.muster.bench.system.Ports;
 import dev.muster.bench.system.RetryingWriter;
@@ -142,6 +143,11 @@ public final class EtcdCluster implements Cluster {
     @Override
     public Leases leases() throws Exception {
         return new EtcdLeases(port(leader()));
+    }
+
+    @Override
+    public LockClient lockClient(int node) {
+        return new EtcdLockClient(port(node));
     }
 
     /** The Java clients of etcd have no cache. */

@@ -6,6 +6,7 @@ import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.Discovery;
 import dev.muster.bench.system.Leases;
+import dev.muster.bench.system.LockClient;
 import dev.muster.bench.system.Node;
 import dev.muster.bench.system.Ports;
 import dev.muster.bench.system.RetryingWriter;
@@ -109,11 +110,13 @@ public final class MusterCluster implements Cluster {
     }
 
     private MusterClient client() {
+        return clientOf(IntStream.range(0, nodes.size()));
+    }
+
+    private static MusterClient clientOf(IntStream endpoints) {
         return MusterClient.builder()
                 .clientName("benchmark")
-                .endpoints(IntStream.range(0, nodes.size())
-                        .mapToObj(MusterCluster::address)
-                        .toArray(String[]::new))
+                .endpoints(endpoints.mapToObj(MusterCluster::address).toArray(String[]::new))
                 .requestTimeout(REQUEST_TIMEOUT)
                 .connect();
     }
@@ -166,6 +169,11 @@ public final class MusterCluster implements Cluster {
     @Override
     public Leases leases() throws Exception {
         return new MusterLeases(Ports.of(BASE, leader()));
+    }
+
+    @Override
+    public LockClient lockClient(int node) {
+        return new MusterLockClient(clientOf(IntStream.of(node)));
     }
 
     @Override

@@ -7,6 +7,12 @@ public enum Figure {
     OPERATIONS_PER_SECOND("ops/s", Better.HIGHER),
     /** Events that reached a watcher with their own revision, summed over all watchers. */
     EVENTS_PER_SECOND("events/s", Better.HIGHER),
+    /** Acquisitions of a lock by another contender than the last holder. */
+    HAND_OVERS_PER_SECOND("hand-overs/s", Better.HIGHER),
+    /** All acquisitions of a lock. */
+    ACQUISITIONS_PER_SECOND("acquired/s", Better.HIGHER),
+    /** By how much the fewest acquisitions of a contender are below the most. 100 if a contender had none. */
+    SPREAD_PERCENT("spread %", Better.LOWER),
     /** The median latency. */
     P50_MILLIS("p50 ms", Better.LOWER),
     /** The latency of operations, or the delay from the start of a write to its event. */

@@ -85,6 +85,11 @@ public interface Cluster extends AutoCloseable {
     /** Creates leases at the current leader. */
     Leases leases() throws Exception;
 
+    /** Creates a client for locks that has the address of this node only. */
+    default LockClient lockClient(int node) {
+        throw new UnsupportedOperationException("this system has no locks");
+    }
+
     /** The address for clients of Eureka at each node, with a slash at the end. */
     default List<URI> eurekaUrls() {
         throw new UnsupportedOperationException("this system has no clients of Eureka");

@@ -20,6 +20,7 @@ public interface Suite {
                         List.of(FailoverSuite.kills(), FailoverSuite.pauses()),
                         WatchSuite.all(scale),
                         LeaseSuite.all(scale),
+                        List.of(new LockSuite()),
                         List.of(new EurekaClientsSuite()),
                         DiscoverySuite.all(),
                         List.of(new StreamSuite()),

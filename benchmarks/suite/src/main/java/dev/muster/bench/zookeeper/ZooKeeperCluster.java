@@ -5,6 +5,7 @@ import dev.muster.bench.system.CachedLookup;
 import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.Leases;
+import dev.muster.bench.system.LockClient;
 import dev.muster.bench.system.Node;
 import dev.muster.bench.system.Ports;
 import dev.muster.bench.system.RetryingWriter;
@@ -165,6 +166,11 @@ public final class ZooKeeperCluster implements Cluster {
     @Override
     public Leases leases() throws Exception {
         return new ZooKeeperLeases(port(leader()));
+    }
+
+    @Override
+    public LockClient lockClient(int node) {
+        return new CuratorLockClient(port(node));
     }
 
     @Override
