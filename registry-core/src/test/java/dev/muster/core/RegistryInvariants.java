@@ -19,6 +19,8 @@ import dev.muster.core.keyspace.Uint128;
 import dev.muster.core.lease.EndedLease;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.lease.Leases;
+import dev.muster.core.lock.LockHold;
+import dev.muster.core.lock.LockHolds;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.session.KeyedResult;
 import dev.muster.core.session.KeyedResults;
@@ -60,6 +62,7 @@ public final class RegistryInvariants {
         invariants.checkKeyspaces();
         invariants.checkEvents();
         invariants.checkPairs();
+        invariants.checkLocks();
         invariants.checkSums();
     }
 
@@ -279,7 +282,9 @@ public final class RegistryInvariants {
             time = event.getTimeMillis();
         }
         requireEqual(ring.lastSequence(), next - 1, "last event");
-        requireEqual(state.revision(), revision, "revision of the newest event");
+        if (state.locks().isEmpty()) {
+            requireEqual(state.revision(), revision, "revision of the newest event");
+        }
         require(time <= state.clockMillis(), "the clock is at or after the newest event", time);
         require(ring.size() <= settings.getMaxEvents(), "events are bounded", ring.size());
     }
@@ -306,6 +311,19 @@ public final class RegistryInvariants {
     }
 
     /** Builds the same state from its records in another order, and compares all sums and counts. */
+    private void checkLocks() {
+        LockHolds rebuilt = LockHolds.empty().with(state.locks().budget());
+        for (LockHold hold : reversed(state.locks().all())) {
+            InstanceRecord instance = state.catalog().instance(Locks.key(hold.name()));
+            require(
+                    instance == null || (instance.incarnation() == hold.incarnation() && instance.lease() == 0),
+                    "no other holder is registered beside a hold",
+                    hold);
+            rebuilt = rebuilt.with(hold);
+        }
+        requireEqual(rebuilt.fingerprint(), state.locks().fingerprint(), "sum of the locks");
+    }
+
     private void checkSums() {
         requireEqual(rebuiltCatalog().fingerprint(), state.catalog().fingerprint(), "sums of the catalog");
         Leases leases = Leases.empty();

@@ -10,6 +10,7 @@ import dev.muster.core.keyspace.Keyspace;
 import dev.muster.core.keyspace.NumberCounts;
 import dev.muster.core.keyspace.Uint128;
 import dev.muster.core.lease.Lease;
+import dev.muster.core.lock.LockHold;
 import dev.muster.core.session.Session;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.v1.Error;
@@ -28,7 +29,7 @@ import java.util.regex.Pattern;
 
 /**
  * Executes the lines of a transcript and describes the outcomes as text. Besides the commands of
- * {@link TranscriptLanguage} it executes {@code lookup web}, {@code leases}, {@code sessions}, {@code ledger invoice},
+ * {@link TranscriptLanguage} it executes {@code lookup web}, {@code leases}, {@code holds}, {@code sessions}, {@code ledger invoice},
  * {@code clock} and {@code restart}, which replaces the state by its snapshot.
  */
 final class Transcript {
@@ -43,6 +44,7 @@ final class Transcript {
         switch (verb) {
             case "lookup" -> lookup(line.trim().substring(verb.length()).trim(), output);
             case "leases" -> state.leases().all().forEach(lease -> describe(lease, output));
+            case "holds" -> state.locks().all().forEach(hold -> describe(hold, output));
             case "sessions" -> state.sessions().all().forEach(session -> describe(session, output));
             case "ledger" -> ledger(line.trim().substring(verb.length()).trim(), output);
             case "clock" ->
@@ -260,6 +262,11 @@ final class Transcript {
                 lease.held()
                         ? " HELD since start + " + (lease.heldSinceMillis() - Commands.START_MILLIS) + " ms\n"
                         : "\n");
+    }
+
+    private static void describe(LockHold hold, StringBuilder output) {
+        output.append(hold.name() + " incarnation " + hold.incarnation() + " of "
+                + hold.holder().owner() + (hold.kept() ? ", ends in " : ", ttl ") + hold.ttlMillis() + " ms\n");
     }
 
     private static void describe(Session session, StringBuilder output) {

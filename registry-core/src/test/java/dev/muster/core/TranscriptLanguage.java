@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.CountDownLock;
 import dev.muster.internal.v1.ExpireLeases;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.NodeReport;
@@ -16,6 +17,7 @@ import dev.muster.internal.v1.SweepLeases;
 import dev.muster.internal.v1.TermStarted;
 import dev.muster.v1.AccessRole;
 import dev.muster.v1.AccessRule;
+import dev.muster.v1.AcquireLockRequest;
 import dev.muster.v1.AppendEventRequest;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.Change;
@@ -38,9 +40,12 @@ import dev.muster.v1.Permission;
 import dev.muster.v1.Principal;
 import dev.muster.v1.PrincipalCredential;
 import dev.muster.v1.RegisterRequest;
+import dev.muster.v1.ReleaseLockRequest;
+import dev.muster.v1.RenewLockRequest;
 import dev.muster.v1.ResumeKeyspaceRequest;
 import dev.muster.v1.ReturnKeysRequest;
 import dev.muster.v1.RevokeLeaseRequest;
+import dev.muster.v1.RevokeLockRequest;
 import dev.muster.v1.Status;
 import dev.muster.v1.UpdateRequest;
 import java.math.BigInteger;
@@ -66,6 +71,8 @@ import java.util.Map;
  *   role payments register:default/pay* read:*&#47;*    delete-role payments
  *   principal api payments reader        delete-principal api
  *   token api t1 [expires=9]             certificate api c1       revoke-credential api t1
+ *   acquire jobs ann ttl=5000            keep jobs 7-2 60000 keep=1    release jobs handle=7-2 (or contender=...)
+ *   take-away jobs [now] token=9         count-down jobs 2 500 (incarnation and remaining time)
  * </pre>
  *
  * <p>Every command accepts the options {@code at=+5s} (the leader's clock relative to the registry's clock),
@@ -156,11 +163,42 @@ public final class TranscriptLanguage {
             case "append" -> command.setAppendEvent(appendEvent());
             case "level" ->
                 command.setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel((int) id(1)));
+            case "acquire" -> command.setAcquireLock(acquire());
+            case "keep" ->
+                command.setKeepLock(RenewLockRequest.newBuilder()
+                        .setName(words.get(1))
+                        .setHandle(words.get(2))
+                        .setKeepMillis((int) id(3))
+                        .setKeepSequence((int) number("keep", 0)));
+            case "release" ->
+                command.setReleaseLock(ReleaseLockRequest.newBuilder()
+                        .setName(words.get(1))
+                        .setHandle(option("handle", ""))
+                        .setContender(option("contender", "")));
+            case "take-away" ->
+                command.setRevokeLock(RevokeLockRequest.newBuilder()
+                        .setName(words.get(1))
+                        .setToken(number("token", 0))
+                        .setNow(words.remove("now")));
+            case "count-down" ->
+                command.setCountDownLock(CountDownLock.newBuilder()
+                        .setName(words.get(1))
+                        .setIncarnation(id(2))
+                        .setRemainingMillis((int) id(3)));
             case "barrier" -> command.setBarrier(Barrier.getDefaultInstance());
             default -> throw new IllegalArgumentException("no command: " + verb);
         }
         stampAndSession(command);
         return command.build();
+    }
+
+    private AcquireLockRequest acquire() {
+        return AcquireLockRequest.newBuilder()
+                .setName(words.get(1))
+                .setOwner(words.get(2))
+                .setContender(option("contender", "contender-named-" + words.get(2)))
+                .setTtlMillis((int) number("ttl", 0))
+                .build();
     }
 
     private Change change() {

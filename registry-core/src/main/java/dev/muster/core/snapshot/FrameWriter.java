@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import dev.muster.core.catalog.InstanceRecord;
-import dev.muster.core.hash.Fingerprint;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,6 +29,7 @@ final class FrameWriter {
 
     FrameWriter(OutputStream out) throws IOException {
         this.out = new CheckedOutputStream(out, total);
+        encoder.useDeterministicSerialization();
         writeBytes(ByteBuffer.allocate(FrameFormat.MAGIC.length + Integer.BYTES)
                 .put(FrameFormat.MAGIC)
                 .putInt(FrameFormat.VERSION)
@@ -39,7 +39,7 @@ final class FrameWriter {
     /** Appends a record. All records of a section are written consecutively. */
     void write(Section section, MessageLite record) throws IOException {
         startRecord(section);
-        encoder.writeByteArrayNoTag(Fingerprint.encode(record));
+        encoder.writeMessageNoTag(record);
         encoder.flush();
     }
 

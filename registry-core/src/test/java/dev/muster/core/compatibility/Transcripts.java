@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 /** Applies commands that are written as lines of {@link TranscriptLanguage}. Stateless. */
 final class Transcripts {
     /** Lines of a transcript that read the state and are no commands. */
-    private static final Set<String> QUERIES = Set.of("lookup", "leases", "sessions", "ledger", "clock", "restart");
+    private static final Set<String> QUERIES =
+            Set.of("lookup", "leases", "holds", "sessions", "ledger", "clock", "restart");
 
     private Transcripts() {}
 

@@ -19,8 +19,7 @@ final class ErrorBody {
     static String json(Error error) {
         // Clients of this port do not look for the leader.
         Reason reason = error.getReason() == Reason.REASON_NOT_LEADER ? Reason.REASON_UNAVAILABLE : error.getReason();
-        JsonObject body =
-                body(reason.name().substring(REASON_PREFIX.length()), ErrorText.of(error), hint(error.getReason()));
+        JsonObject body = body(reason.name().substring(REASON_PREFIX.length()), ErrorText.of(error), hint(error));
         if (error.getIncarnation() != 0) {
             body.addProperty("incarnation", error.getIncarnation());
         }
@@ -93,13 +92,16 @@ final class ErrorBody {
         };
     }
 
-    private static String hint(Reason reason) {
-        return switch (reason) {
+    private static String hint(Error error) {
+        return switch (error.getReason()) {
             case REASON_INVALID, REASON_UNSUPPORTED -> DOCUMENTATION;
             case REASON_UNAUTHENTICATED ->
                 "send a valid token (Authorization: Bearer TOKEN), or use a client certificate";
             case REASON_PERMISSION_DENIED -> "ask an operator for a role with this permission";
-            case REASON_NOT_FOUND, REASON_SESSION_UNKNOWN -> "check the name, and the namespace of a service";
+            case REASON_NOT_FOUND, REASON_SESSION_UNKNOWN ->
+                error.getMessage().startsWith("lock ")
+                        ? "do not repeat the request: this holder does not get the lock back"
+                        : "check the name, and the namespace of a service";
             case REASON_LEASE_UNKNOWN -> "grant a new lease and register again";
             case REASON_FENCED -> "stop this process: a newer one has its place";
             case REASON_NOT_RETAINED -> "read a later point";

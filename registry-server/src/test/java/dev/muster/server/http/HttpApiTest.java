@@ -142,6 +142,59 @@ final class HttpApiTest {
     }
 
     @Test
+    void renewalOfALockFailsWhenItWasTakenAwayAndItsReleaseEndsTheDelay() {
+        JsonObject lock = object(send("POST", "/v1/locks/nightly/acquire", "{\"owner\":\"ann\"}"));
+        String handle = "{\"handle\":" + lock.get("handle") + "}";
+        assertThat(lock.getAsJsonPrimitive("token").isString()).isTrue();
+        assertThat(object(send("POST", "/v1/locks/nightly/renew", handle))
+                        .get("validMillis")
+                        .getAsInt())
+                .isBetween(14_000, 15_000);
+
+        send("DELETE", "/v1/services/nightly/holder?namespace=locks", "");
+
+        assertError(send("POST", "/v1/locks/nightly/renew", handle), 404, "NOT_FOUND");
+        assertError(send("POST", "/v1/locks/nightly/acquire", ""), 409, "CONFLICT");
+        assertThat(send("POST", "/v1/locks/nightly/release", handle).statusCode())
+                .isEqualTo(200);
+        assertThat(object(send("POST", "/v1/locks/nightly/acquire", ""))
+                        .get("token")
+                        .getAsLong())
+                .isGreaterThan(lock.get("token").getAsLong());
+    }
+
+    @Test
+    void waiterLeavesTheQueueWithItsConnection() throws IOException {
+        send("POST", "/v1/locks/queued/acquire", "");
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
+            String request = "POST /v1/locks/queued/acquire?waitMillis=3600000 HTTP/1.1\r\nHost: localhost\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> waiters("queued") == 1);
+        }
+        await().until(() -> waiters("queued") == 0);
+    }
+
+    @Test
+    void requestForALockCanBeRepeatedWithItsKey() {
+        HttpRequest request = request("POST", "/v1/locks/repeated/acquire", "")
+                .header("Idempotency-Key", "4711")
+                .build();
+
+        assertThat(object(send(request)).get("handle"))
+                .isNotNull()
+                .isEqualTo(object(send(request)).get("handle"));
+        assertError(send("POST", "/v1/locks/repeated/acquire?ttlMillis=5", ""), 400, "INVALID");
+    }
+
+    private static int waiters(String lock) {
+        return object(send("GET", "/v1/locks", "")).getAsJsonArray("locks").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .filter(listed -> listed.get("name").getAsString().equals(lock))
+                .mapToInt(listed -> listed.get("waiters").getAsInt())
+                .sum();
+    }
+
+    @Test
     void anInstanceCanBeReadAndSentBack() {
         send("PUT", "/v1/services/copies/a", ENDPOINT + ",\"metadata\":{\"team\":\"<script>\"},\"weight\":7}");
         String instance = send("GET", "/v1/services/copies/a", "").body();
@@ -575,7 +628,7 @@ final class HttpApiTest {
                         checked.add(method + " " + path);
                     }
                 }));
-        assertThat(checked).hasSize(6);
+        assertThat(checked).hasSize(7);
     }
 
     private static long watches() {

@@ -3,6 +3,7 @@ package dev.muster.server.rpc.lock;
 
 import dev.muster.core.Locks;
 import dev.muster.core.Validation;
+import dev.muster.core.hash.Fingerprint;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.lock.LockTable;
 import dev.muster.server.replica.Replica;
@@ -38,7 +39,7 @@ public final class LockService extends LocksGrpc.LocksImplBase {
 
     @Override
     public void acquire(AcquireLockRequest request, StreamObserver<AcquireLockResponse> observer) {
-        serve(observer, rules -> rules.locks().acquire(request), stamp -> locks.acquire(withOwner(request), stamp));
+        serve(observer, rules -> rules.locks().acquire(request), stamp -> locks.acquire(withDefaults(request), stamp));
     }
 
     @Override
@@ -74,11 +75,16 @@ public final class LockService extends LocksGrpc.LocksImplBase {
         });
     }
 
-    private static AcquireLockRequest withOwner(AcquireLockRequest request) {
-        return request.getOwner().isEmpty()
-                ? request.toBuilder()
-                        .setOwner(Caller.current().stamp().getPrincipal())
-                        .build()
-                : request;
+    /** The key of a request identifies its repetitions, as a contender does. */
+    private static AcquireLockRequest withDefaults(AcquireLockRequest request) {
+        Caller caller = Caller.current();
+        AcquireLockRequest.Builder complete = request.toBuilder();
+        if (request.getOwner().isEmpty()) {
+            complete.setOwner(caller.stamp().getPrincipal());
+        }
+        if (request.getContender().isEmpty() && !caller.requestKey().isEmpty()) {
+            complete.setContender("given-by-request-" + Long.toHexString(Fingerprint.of(caller.requestKey())));
+        }
+        return complete.build();
     }
 }
