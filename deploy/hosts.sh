@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Installs and runs a cluster on several hosts over ssh. This file reads the arguments. In the folder "hosts", ssh.sh
-# runs functions on hosts, plan.sh decides which node runs on which host, install.sh installs files and tests the
-# network, and commands.sh has the commands. The files on-host*.sh contain the functions that run on the hosts.
+# Installs and runs a cluster on several hosts over ssh. This file reads the arguments, and has the two commands that
+# need no plan. In the folder "hosts", ssh.sh runs functions on hosts, planner.sh gets a plan from a Java program, which makes
+# all decisions, and steps.sh has its steps. The files on-host*.sh contain the functions that run on the hosts.
 set -euo pipefail
 
 usage() {
@@ -29,6 +29,8 @@ usage: hosts.sh COMMAND HOST... [OPTION...]
   --insecure    installs nodes without TLS: everybody who can connect to port 7440 or 7441 of a host can read and change
                 the registry. Use it only in a network that you trust.
   --restore BACKUP  "up" starts a new cluster with the content of this file
+  --cluster NAME  "up" gives a new cluster this name (muster). A standby site needs the name of the first site.
+  --dry-run     validates the hosts and prints the steps of the command, but changes nothing
   --at-once     restarts all nodes at the same time. The cluster does not serve until they run again.
   --timeout SECONDS  how long the nodes may take to start and to catch up (300)
 
@@ -47,14 +49,40 @@ here=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")
 source "$here/hosts/pem.sh"
 # shellcheck source=deploy/hosts/ssh.sh
 source "$here/hosts/ssh.sh"
-# shellcheck source=deploy/hosts/plan.sh
-source "$here/hosts/plan.sh"
-# shellcheck source=deploy/hosts/install.sh
-source "$here/hosts/install.sh"
-# shellcheck source=deploy/hosts/commands.sh
-source "$here/hosts/commands.sh"
+# shellcheck source=deploy/hosts/planner.sh
+source "$here/hosts/planner.sh"
+# shellcheck source=deploy/hosts/steps.sh
+source "$here/hosts/steps.sh"
+
+status() {
+  local host result=2
+  together true -- "${hosts[@]}"
+  for host in "${failed[@]}"; do say "$host: no answer: $(errors_of "$host")"; done
+  for host in "${hosts[@]}"; do
+    if ! has_failed "$host"; then
+      on "$host" status </dev/null && result=0 || result=$?
+      if ((result != 2)); then break; fi
+    fi
+  done
+  if ((result == 0 && ${#failed[@]} > 0)); then result=5; fi
+  exit "$result"
+}
+
+down() {
+  local host
+  if [[ -n $dry_run ]]; then
+    echo "stop the node, and the keeper if it keeps nothing else, on ${hosts[*]}"
+    return
+  fi
+  together stop -- "${hosts[@]}"
+  report "${hosts[@]}"
+  for host in "${failed[@]}"; do say "$host: not stopped: $(errors_of "$host")"; done
+  ((${#failed[@]} == 0)) || exit 1
+  say "${#hosts[@]} nodes are stopped; their data stays in /var/lib/muster"
+}
 
 command=${1:-} hosts=() insecure='' at_once='' renewal='' timeout_seconds=300 backup='' tls=tls
+cluster='' dry_run='' lost='' new=''
 if [[ $command == --help || $command == -h ]]; then usage; exit; fi
 shift || true
 while (($# > 0)); do
@@ -62,6 +90,14 @@ while (($# > 0)); do
     --help | -h) usage; exit ;;
     --insecure) insecure=yes ;;
     --at-once) at_once=yes ;;
+    --dry-run) dry_run=yes ;;
+    --cluster)
+      [[ $command == up && ${2:-} =~ ^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$ ]] ||
+        code=3 fail "$command: --cluster ${2:-without a name} (expected: only with up, and up to 63 lower-case letters," \
+          "digits, '.', '_' and '-')"
+      cluster=$2
+      shift
+      ;;
     --authority | --drop-old)
       [[ $command == renew && -z $renewal ]] || code=3 fail "$command: $1 (expected: only with renew, and only one of them)"
       renewal=${1#--}
@@ -81,7 +117,7 @@ while (($# > 0)); do
       tls=$2
       shift
       ;;
-    -* | *[!a-zA-Z0-9._:@-]*) usage >&2; code=3 fail "$1: unknown option, or no name of a host" ;;
+    '' | -* | *[!a-zA-Z0-9._:@-]*) usage >&2; code=3 fail "$1: unknown option, or no name of a host" ;;
     *) hosts+=("$1") ;;
   esac
   shift
@@ -91,7 +127,6 @@ case $command in
   up | status | restart | add | remove | replace | renew | down) ;;
   *) usage >&2; code=3 fail "${command:-no command}: unknown command" ;;
 esac
-if [[ $command == renew ]]; then renewal=${renewal:-certificates}; fi
 if [[ -n $at_once && $command != restart && $renewal != drop-old ]]; then
   code=3 fail "$command: --at-once (expected: only with restart and renew --drop-old)"
 fi
@@ -102,7 +137,32 @@ most=5
 case $command in remove | replace) most=6 ;; esac
 ((${#hosts[@]} >= 1 && ${#hosts[@]} <= most)) || code=3 fail "$command: ${#hosts[@]} hosts (expected: 1 to $most)"
 
+# From here on, hosts are those of the cluster after the command.
+case $command in
+  add)
+    ((${#hosts[@]} >= 2)) || code=3 fail "add: ${#hosts[@]} hosts (expected: NEW HOST...)"
+    new=${hosts[0]}
+    hosts=("${hosts[@]:1}" "$new")
+    ;;
+  remove)
+    ((${#hosts[@]} >= 2)) || code=3 fail "remove: ${#hosts[@]} hosts (expected: LOST HOST...)"
+    lost=${hosts[0]}
+    hosts=("${hosts[@]:1}")
+    ;;
+  replace)
+    ((${#hosts[@]} >= 3)) || code=3 fail "replace: ${#hosts[@]} hosts (expected: LOST NEW OTHER...)"
+    lost=${hosts[0]} new=${hosts[1]}
+    hosts=("${hosts[@]:2}" "$new")
+    ;;
+esac
+
 work=$(mktemp -d)
 trap 'rm -rf -- "$work"' EXIT
-case $command in status | down) ;; *) find_distribution ;; esac
-"$command"
+case $command in
+  status) status ;;
+  down) down ;;
+  *)
+    find_distribution
+    follow_plan
+    ;;
+esac

@@ -4,6 +4,7 @@
 # shellcheck disable=SC2154 # on-host.sh sets these variables.
 
 # Prints the facts about this host that hosts.sh needs, one "KEY VALUE" per line, and all problems as "problem TEXT".
+# "state" is the last one, and shows that the answer is complete.
 # usage: survey NAME..., with the names of all hosts
 survey() {
   local name program
@@ -36,6 +37,8 @@ survey() {
       echo "manual-tls ${BASH_REMATCH[0]}"
     fi
     if grep -qE '^http: *"?off' "$settings"; then echo "http off"; fi
+    echo "cluster $(words_of cluster)"
+    echo "standby $(words_of standby)"
     peers "$settings" | sed 's/^/member /'
     # The settings before their last change.
     if [[ -r $settings.old ]]; then peers "$settings.old" | sed 's/^/former /'; fi
@@ -66,7 +69,14 @@ require_space() {
   ((free >= $2)) || echo "problem $free MiB are free for $1 (expected: at least $2 MiB)"
 }
 
-holds_data() { [[ -n $(ls -A -I lost+found /var/lib/muster 2>/dev/null) ]]; }
+# A folder that cannot be read is not empty.
+holds_data() { [[ -e /var/lib/muster || -L /var/lib/muster ]] && [[ -n $(ls -A -I lost+found /var/lib/muster/ 2>&1) ]]; }
+
+# Prints the value of a setting, or the elements of its list with spaces between them. usage: words_of KEY
+words_of() {
+  entry "$1" "$settings" | sed -E "s/^$1:|^ *- / /" | tr ",\"'\r\n" ' ' |
+    sed -E 's/^ *\[([^]]*(]:[^]]*)*)] *$/\1/; s/ +/ /g; s/^ | $//g'
+}
 
 # Prints the value of the setting tls.KEY. usage: tls_setting KEY
 tls_setting() {

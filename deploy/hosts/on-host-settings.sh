@@ -20,10 +20,7 @@ put() {
 # Writes the settings of the node. Also writes the files that start it, unless the host uses another release, to which
 # they belong. usage: configure NODE MEMBER..., each member as "peers" prints it
 configure() {
-  if is_new_node; then
-    if ! [[ $home -ef $programs ]]; then use; fi
-    use_peers
-  fi
+  if is_new_node && ! [[ $home -ef $programs ]]; then use; fi
   write_settings "$@"
   if [[ $home -ef $programs ]]; then write_units; fi
 }
@@ -43,6 +40,7 @@ use_peers() {
 # Writes the settings of the node, which uses TLS if it has a certificate. The keeper and the commands read the members
 # of the cluster from "peers".
 write_settings() {
+  if is_new_node; then use_peers; fi
   if ! [[ -e $settings ]]; then
     # Somebody else may have restored a backup there. The folder may be the root of a disk.
     find /var/lib/muster -mindepth 1 -maxdepth 1 ! -name lost+found -exec chown -R muster:muster {} +
@@ -117,6 +115,7 @@ node: $1
 data: /var/lib/muster
 $(peers_block "${@:2}")
 $(security "$1")
+${further_settings:-}
 TEXT
 }
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: Apache-2.0
-# The functions that hosts.sh runs on a host as root. Bash reads "release=NAME", the files on-host*.sh and then the
+# The functions that hosts.sh runs on a host as root. Bash reads two variables, the files on-host*.sh and then the
 # call of a function from its standard input. Its arguments are the fields of SSH_CONNECTION. Results go to standard output,
 # messages to standard error. on-host-facts.sh and on-host-settings.sh contain more functions.
 # shellcheck disable=SC2034,SC2154 # The other files use these variables, and hosts.sh sets release.
@@ -177,14 +177,19 @@ install_certificates() {
     >"$tls/environment"
 }
 
+# Runs the planner for a machine that has no JDK. Standard input is an archive with the planner and the facts.
+# usage: run_planner MAIN_CLASS
+run_planner() {
+  planner=$(mktemp -d) # Not local, because the trap runs at the end of the call.
+  trap 'rm -rf -- "$planner"' EXIT
+  tar -x --no-same-owner -C "$planner"
+  bash "$planner/bin/muster" java "$planner"/lib/*.jar "$1" <"$planner/facts"
+}
+
 # ---- network ---------------------------------------------------------------------------------------------------------
 
-# Listens on HOST:PORT,... until the end of standard input. Prints "listening" when all ports are open, and "ended" at
-# the end.
-listen() {
-  as_muster tour listen --endpoints "$1" || true
-  echo ended
-}
+# Listens on HOST:PORT,... until the end of standard input. Prints "listening" when all ports are open.
+listen() { as_muster tour listen --endpoints "$1"; }
 
 # Tries to connect to each HOST:PORT. Prints each failure with its reason.
 reach() {
@@ -330,16 +335,17 @@ status() {
   as_muster status --timeout 30s
 }
 
-# Prints the names of the nodes that serve, the leader last. Fails if this host cannot ask them.
+# Prints "serves NODE" for each node that serves, the leader last. Fails if this host cannot ask them.
 serving() {
   local rows node role ready leader=''
+  if ! [[ -e $programs ]]; then programs=$home; fi # A dry run has installed nothing.
   # It also fails when the cluster has problems, after it has printed the nodes.
   rows=$(as_muster status --endpoints "$1" --timeout 30s --write-out simple) || [[ -n $rows ]]
   while IFS=$'\t' read -r node _ role _ _ ready _; do
     if [[ $ready != yes ]]; then continue; fi
-    if [[ $role == leader ]]; then leader=$node; else echo "$node"; fi
+    if [[ $role == leader ]]; then leader=$node; else echo "serves $node"; fi
   done <<<"$rows"
-  if [[ -n $leader ]]; then echo "$leader"; fi
+  if [[ -n $leader ]]; then echo "serves $leader"; fi
 }
 
 # Waits until this host sees the cluster in some state, and prints what it sees if that does not happen in time. COMMAND

@@ -6,6 +6,8 @@
 read -r -a ssh_options <<<"${MUSTER_SSH_OPTIONS:-}"
 # The name of the release that is installed. Empty for commands that install none.
 release=''
+# Lines for the settings of new nodes.
+further_settings=''
 
 # Runs a function on a host. The function reads the standard input of this call.
 on() {
@@ -15,7 +17,13 @@ on() {
   # shellcheck disable=SC2016 # The shell of the host expands them.
   ssh "${ssh_options[@]}" -o BatchMode=yes -o ConnectTimeout=30 -o ServerAliveInterval=10 -- "$host" 'exec sh -c '\''
     if [ "$(id -u)" = 0 ]; then exec bash -s -- $SSH_CONNECTION; else exec sudo -n bash -s -- $SSH_CONNECTION; fi'\' \
-    < <(printf 'release=%q\n' "$release"; cat -- "$here"/hosts/pem.sh "$here"/hosts/on-host*.sh; printf '%q ' "$@"; echo '; exit'; cat)
+    < <(
+      printf 'release=%q further_settings=%q\n' "$release" "$further_settings"
+      cat -- "$here"/hosts/pem.sh "$here"/hosts/on-host*.sh
+      printf '%q ' "$@"
+      echo '; exit'
+      cat
+    )
 }
 
 # Runs a function on several hosts at the same time. The argument %node stands for the node of the host. The function
@@ -47,5 +55,7 @@ everywhere() {
   for host in "${failed[@]}"; do say "$host: $1 failed: $(errors_of "$host")"; done
   ((${#failed[@]} == 0)) || exit 1
 }
+
+has_failed() { [[ " ${failed[*]} " == *" $1 "* ]]; }
 
 errors_of() { tail -n 25 -- "$work/$1.err"; }

@@ -264,6 +264,42 @@ final class HostFunctionsIT {
         assertThat(succeeds("survey").lines()).noneMatch(fact -> fact.matches("(manual-)?tls .*"));
     }
 
+    @Test
+    void nameAndStandbySiteAreReadInEachFormAndGivenToANewNode() throws Exception {
+        for (String form : List.of(
+                "cluster: prod  # ours\nstandby: [delta:7440, \"[fd77::1]:7440\"]\n",
+                "cluster: 'prod'\r\nstandby:\r\n  - delta:7440\r\n  - '[fd77::1]:7440'\r\n")) {
+            write(SETTINGS, NODE + form);
+
+            assertThat(succeeds("survey").lines()).contains("cluster prod", "standby delta:7440 [fd77::1]:7440");
+        }
+        Files.delete(root.resolve(SETTINGS));
+        succeeds("further_settings='cluster: prod'; " + CONFIGURE);
+        assertThat(succeeds("survey").lines()).contains("cluster prod", "standby ");
+    }
+
+    @Test
+    void dataFolderThatCannotBeReadIsNotEmpty() throws Exception {
+        assertThat(succeeds("survey")).doesNotContain("data ");
+
+        Files.delete(root.resolve("var/lib/muster"));
+        Files.createSymbolicLink(root.resolve("var/lib/muster"), root.resolve("disk-that-is-not-mounted"));
+
+        assertThat(succeeds("survey")).contains("data ");
+    }
+
+    @Test
+    void wayBackRestartsNothingWhereAPackageIsInstalled() throws Exception {
+        write("back.sh", Manual.commands("Go back").get(0));
+        Script.write(root.resolve("opt/muster-9/bin/muster"), "#!/bin/sh\n");
+        succeeds("rm $home; cp -r $programs $home; cp -r $programs $home-0.3.0");
+
+        Result back = run("bash \"$ROOT/back.sh\"");
+
+        assertThat(back.code()).as(back.text()).isNotZero();
+        assertThat(root.resolve("calls")).doesNotExist();
+    }
+
     /** Starts a process with the arguments by which hosts.sh recognizes the node. */
     private void startNode(String first) throws IOException {
         String settings = root.resolve(SETTINGS).toString();

@@ -1,0 +1,104 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: Apache-2.0
+# Collects facts, gives them to the planner (the Java package dev.muster.cli.hosts), and carries out its steps. hosts.sh
+# sources this file.
+# shellcheck disable=SC2034,SC2154 # hosts.sh and its other files share these variables.
+
+# Sets distribution to the folder to install: the one that contains this script, or the result of the build. Sets
+# release to its name, and build to its checksum.
+find_distribution() {
+  local folder
+  distribution=''
+  for folder in "${here%/*}" "$here"/target/muster-*; do
+    if [[ -d $folder/lib && (-z $distribution || $folder -nt $distribution) ]]; then distribution=$folder; fi
+  done
+  [[ -n $distribution ]] ||
+    fail "there is no distribution in $here/target; run: (cd '${here%/*}' && ./mvnw -DskipTests package)"
+  release=${distribution##*/}
+  if [[ $release != muster-* ]]; then # The folder of a package.
+    release=$(basename -- "$distribution"/lib/registry-server-[0-9]*.jar .jar)
+    release=muster-${release#registry-server-}
+  fi
+  build=$(cat "$distribution"/lib/registry-* | cksum)
+}
+
+# Adds the lines of standard input to the facts. usage: record TOPIC HOST
+record() {
+  local line
+  while IFS= read -r line || [[ -n $line ]]; do printf '%s %s %s\n' "$1" "$2" "$line"; done >>"$work/facts"
+}
+
+# Records the output of the last function that ran on these hosts, or why it failed. usage: record_answers TOPIC HOST...
+record_answers() {
+  local host
+  for host in "${@:2}"; do
+    if has_failed "$host"; then
+      { errors_of "$host" && echo; } | sed 's/^/error /' | record "$1" "$host"
+    else
+      { echo answered && cat -- "$work/$host.out"; } | record "$1" "$host"
+    fi
+  done
+}
+
+# Prints the facts of the folder $tls. They contain no keys.
+describe_folder() {
+  local file name
+  echo "path ${tls//$'\n'/ }"
+  if ! [[ -e $tls ]]; then return; fi
+  [[ -d $tls && -r $tls && -x $tls ]] || code=3 fail "--tls: $tls (expected: a folder that this user can read)"
+  for file in "$tls"/* "$tls"/.[!.]*; do
+    name=${file##*/}
+    if ! [[ -e $file && $name != *$'\n'* ]]; then continue; fi
+    echo "file $name"
+    case $name in
+      ca.pem) certificates_in "$file" | sed 's/^/trusted /' ;;
+      ca.pem.old) certificates_in "$file" | sed 's/^/replaced /' ;;
+      *-key.pem) ;;
+      *.pem) if [[ -r $file ]]; then echo "certificate ${name%.pem} $(certificates_in "$file" | sed -n 1p)"; fi ;;
+    esac
+  done
+}
+
+collect_facts() {
+  local start=$SECONDS checksum=''
+  describe_folder >"$work/folder"
+  record folder - <"$work/folder"
+  together survey "${hosts[@]##*@}" -- "${hosts[@]}"
+  start=$((SECONDS - start))
+  record_answers survey "${hosts[@]}"
+  if [[ -n $backup ]]; then checksum=$(cksum <"$backup"); fi
+  printf '%s\n' "command ${renewal:-$command}" "hosts ${hosts[*]}" "lost $lost" "new $new" "backup $checksum" \
+    "cluster $cluster" "insecure $insecure" "at-once $at_once" "dry-run $dry_run" "release $release" "build $build" \
+    "seconds $start" | record request -
+}
+
+# Writes the plan for the facts to $work/plan. Without a JDK on this machine, the planner runs on a host.
+make_plan() {
+  local host main=dev.muster.cli.hosts.PlannerMain jars=("$distribution"/lib/registry-cli-[0-9]*.jar)
+  if "$distribution/bin/muster" java "${jars[0]}" "$main" <"$work/facts" >"$work/plan" 2>"$work/plan.err"; then return; fi
+  grep -q 'no JDK' "$work/plan.err" || fail "the planner failed: $(<"$work/plan.err")"
+  for host in "${hosts[@]}"; do
+    if grep -qxF "survey $host answered" "$work/facts"; then
+      if on "$host" run_planner "$main" >"$work/plan" 2>"$work/$host.err" < <(tar -c -C "$work" facts \
+        -C "$distribution" bin/muster lib/registry-cli.classpath "lib/${jars[0]##*/}"); then return; fi
+    fi
+    echo "$host: $(errors_of "$host")" >>"$work/plan.err"
+  done
+  code=3 fail "neither this machine nor a host can run the planner: $(<"$work/plan.err")"
+}
+
+# Carries out the command. A plan that ends with a question is continued by another one, which knows the answers.
+follow_plan() {
+  local lines line fields targets
+  collect_facts
+  while :; do
+    make_plan
+    mapfile -t lines <"$work/plan"
+    for line in "${lines[@]}"; do
+      IFS=$'\t' read -r -a fields <<<"$line"
+      read -r -a targets <<<"${fields[1]#-}"
+      "step_${fields[0]}" "${fields[@]:2}"
+    done
+    if [[ ${fields[0]} != ask_* ]]; then return; fi
+  done
+}

@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.deploy.Script.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * How hosts.sh reads its arguments, calls the planner and carries out steps. A program ssh answers for the hosts and records
+ * the calls. The decisions are tested with the planner.
+ */
+@EnabledOnOs(OS.LINUX)
+@Tag("long")
+final class HostsStepsIT {
+    private static final String SSH = """
+            #!/bin/bash
+            echo "$*" >"$FOLDER/options"
+            while [[ $1 != -- ]]; do shift; done
+            if ! [[ -e $FOLDER/$2 ]]; then
+              printf '%s\\n' 'a banner' "connect to host $2 port 22: No route to host" >&2
+              exit 255
+            fi
+            read -r variables
+            echo "$variables" >"$FOLDER/variables"
+            LC_ALL=C read -r -N "$(cat "$HOSTS"/pem.sh "$HOSTS"/on-host*.sh | wc -c)" functions
+            read -r call
+            echo "$2 ${call% ; exit}" >>"$FOLDER/calls"
+            case $call in
+              survey*)
+                source "$HOSTS/pem.sh"
+                if [[ -e $FOLDER/$2-tls/ca.pem ]]; then certificates_in "$FOLDER/$2-tls/ca.pem" | sed 's/^/authority /'; fi
+                cat "$FOLDER/$2"
+                ;;
+              run_planner*) unset JAVA_HOME; eval "$variables; $functions $call" ;;
+              install_distribution*) [[ ! -e $FOLDER/packed ]] || tar -t -v >"$FOLDER/packed" ;;
+              install_certificates*) mkdir -p "$FOLDER/$2-tls" && tar -x -C "$FOLDER/$2-tls" ;;
+              reach*) cat "$FOLDER/closed" 2>/dev/null | grep -wFf <(tr ' ' '\\n' <<<"$call"); [[ ! -e $FOLDER/$2-broken ]] ;;
+              listen*) echo listening; cat >/dev/null ;;
+              serving*) printf 'serves %s\\n' n2 n3 n1 ;;
+              restart\\ unless*) echo listening ;;
+              observe*' spare '*) [[ ! -e $FOLDER/no-majority ]] ;;
+            esac
+            """;
+
+    private static final List<String> HOSTS = List.of("alpha", "beta", "gamma");
+
+    private final Map<String, String> variables = new HashMap<>();
+
+    @TempDir
+    private Path folder;
+
+    private Path script = Rack.DISTRIBUTION.resolve("bin/hosts.sh");
+
+    @BeforeEach
+    void install() throws IOException {
+        Script.write(folder.resolve("bin/ssh"), SSH);
+        // There is no node that has to read new certificates.
+        Script.write(folder.resolve("bin/sleep"), "#!/bin/sh\n");
+        variables.putAll(Map.of(
+                "PATH",
+                folder.resolve("bin") + ":" + System.getenv("PATH"),
+                "FOLDER",
+                folder.toString(),
+                "HOSTS",
+                script.resolveSibling("hosts").toString(),
+                "MUSTER_SSH_OPTIONS",
+                "-o ConnectTimeout=33"));
+        for (String host : HOSTS) {
+            facts(host, "state none");
+        }
+    }
+
+    @Test
+    void clusterIsInstalledAndGetsAnotherAuthorityInPlaceOfALostOne() throws Exception {
+        assertThat(ends(0, "up alpha beta gamma --cluster prod"))
+                .contains("3 nodes serve", "MUSTER_CERT=" + folder.toRealPath().resolve("tls/operator.pem"));
+        assertThat(calls("gamma ").stream().map(call -> call.split(" ", 3)[1]))
+                .containsSubsequence(
+                        "survey", "install_distribution", "listen", "install_certificates", "configure", "start");
+        assertThat(calls("gamma configure"))
+                .containsExactly(
+                        "gamma configure n3 n1=10.0.0.1:7440\\ alpha n2=10.0.0.2:7440\\ beta n3=10.0.0.3:7440\\ gamma");
+        assertThat(folder.resolve("variables"))
+                .hasContent("release=" + Rack.DISTRIBUTION.getFileName() + " further_settings=cluster:\\ prod");
+        assertThat(ends(3, "up alpha")).contains("another cluster, with the hosts 10.0.0.2 10.0.0.3");
+        cluster("tls yes", "state listening");
+        String former = Files.readString(folder.resolve("tls/ca.pem"));
+        Files.move(folder.resolve("tls"), folder.resolve("lost"));
+
+        ends(0, "renew --authority alpha beta gamma");
+        assertThat(folder.resolve("beta-tls/ca.pem")).content().endsWith(former).isNotEqualTo(former);
+
+        ends(0, "renew --drop-old alpha beta gamma");
+        assertThat(folder.resolve("gamma-tls/ca.pem")).content().doesNotContain(former);
+        assertThat(folder.resolve("alpha-tls/n1.pem")).hasSameBinaryContentAs(folder.resolve("tls/n1.pem"));
+        assertThat(folder.resolve("tls/ca.pem.old")).doesNotExist();
+    }
+
+    @Test
+    void planIsContinuedWithTheAnswersOfTheHosts() throws Exception {
+        cluster("state none");
+
+        ends(0, "restart alpha beta gamma");
+
+        assertThat(calls("install_distribution")).hasSize(3);
+        assertThat(calls("restart always"))
+                .extracting(call -> call.split(" ", 2)[0])
+                .containsExactly("beta", "gamma", "alpha");
+    }
+
+    @Test
+    void eachOtherHostIsAskedBeforeARestartIsGivenUp() throws Exception {
+        cluster("state listening");
+        Files.createFile(folder.resolve("no-majority"));
+
+        assertThat(ends(5, "restart alpha beta gamma"))
+                .contains("beta is not restarted, because the other nodes are no majority that serves");
+
+        assertThat(calls("restart")).isEmpty();
+        assertThat(calls("spare --node n2"))
+                .extracting(call -> call.split(" ", 2)[0])
+                .containsExactly("alpha", "gamma");
+    }
+
+    @Test
+    void machineWithoutJavaPlansOnAHost() throws Exception {
+        cluster("state listening");
+        Files.delete(folder.resolve("alpha"));
+        variables.put("JAVA_HOME", folder.toString());
+
+        assertThat(ends(5, "up alpha beta gamma"))
+                .contains("alpha does not answer and is left out: a banner\nconnect to host alpha", "2 nodes serve");
+        assertThat(calls("run_planner")).singleElement().asString().startsWith("beta ");
+
+        assertThat(ends(3, "up alpha")).contains("neither this machine nor a host", "no JDK", "No route to host");
+    }
+
+    @Test
+    void dryRunOnlyAsks() throws Exception {
+        assertThat(ends(0, "up alpha beta --dry-run"))
+                .contains("member n2 on beta at 10.0.0.2:7440", "create a certificate authority")
+                .doesNotContain("nodes serve.");
+        cluster("state listening");
+        assertThat(ends(0, "remove gamma alpha beta --dry-run"))
+                .contains("change the members: remove n3", "stop the node on gamma");
+        assertThat(ends(0, "down alpha beta --dry-run")).contains("stop the node");
+
+        assertThat(calls("")).allMatch(call -> call.contains(" survey"));
+        assertThat(folder.resolve("tls")).doesNotExist();
+    }
+
+    @Test
+    void closedHttpPortIsAWarningAndAnUntestedPortIsNotOpen() throws Exception {
+        Files.writeString(folder.resolve("closed"), "10.0.0.2:7442 refused\n");
+        assertThat(ends(0, "up alpha beta --insecure"))
+                .contains("10.0.0.2:7442 cannot be reached from alpha beta (expected: from all hosts, for metrics");
+
+        Files.createFile(folder.resolve("beta-broken"));
+        assertThat(ends(3, "up alpha beta --insecure")).contains("beta: its connections cannot be tested");
+    }
+
+    @Test
+    void optionsOfTheUserWinOverThoseOfTheScript() throws Exception {
+        ends(0, "status alpha");
+
+        assertThat(folder.resolve("options")).content().startsWith("-o ConnectTimeout=33 ");
+    }
+
+    @Test
+    void distributionOfAStrictUmaskIsReadableOnTheHosts() throws Exception {
+        String copy =
+                "umask 077; mkdir -p muster-1.0/lib; cp -r \"$0\"/bin muster-1.0; cp \"$0\"/lib/registry-cli* muster-1.0/lib";
+        Result copied = Script.run(folder, Map.of(), "bash", "-ec", copy, Rack.DISTRIBUTION.toString());
+        assertThat(copied.code()).as(copied.text()).isZero();
+        script = folder.resolve("muster-1.0/bin/hosts.sh");
+        Files.createFile(folder.resolve("packed"));
+
+        ends(0, "up alpha --insecure");
+
+        assertThat(Files.readAllLines(folder.resolve("packed")))
+                .hasSizeGreaterThan(5)
+                .allMatch(file -> file.matches("(drwxr-xr-x|-rwxr-xr-x|-rw-r--r--) .*"));
+    }
+
+    @Test
+    void wrongArgumentsAreRefused() throws Exception {
+        for (String command : List.of(
+                "upp alpha",
+                "up alpha --insecurely",
+                "up alpha;reboot",
+                "up alpha --at-once",
+                "up alpha --cluster Prod",
+                "restart alpha --cluster prod")) {
+            ends(3, command);
+        }
+        assertThat(ends(3, "up")).contains("up: 0 hosts (expected: 1 to 5)");
+        assertThat(ends(3, "up alpha beta ops@beta")).contains("beta: listed twice");
+        assertThat(ends(3, "replace alpha delta")).contains("expected: LOST NEW OTHER...");
+        assertThat(folder.resolve("calls")).doesNotExist();
+    }
+
+    /** All three hosts belong to one cluster. */
+    private void cluster(String... facts) throws IOException {
+        for (String host : HOSTS) {
+            facts(
+                    host,
+                    "node n" + (HOSTS.indexOf(host) + 1),
+                    "member n1=10.0.0.1:7440 alpha\nmember n2=10.0.0.2:7440 beta\nmember n3=10.0.0.3:7440 gamma",
+                    String.join("\n", facts));
+        }
+    }
+
+    private void facts(String host, String... facts) throws IOException {
+        String address = "10.0.0." + (HOSTS.indexOf(host) + 1);
+        Files.write(
+                folder.resolve(host),
+                Stream.concat(Stream.of("clock 1000", "address " + address, "addresses " + address), Stream.of(facts))
+                        .toList());
+    }
+
+    private List<String> calls(String part) throws IOException {
+        return Files.readAllLines(folder.resolve("calls")).stream()
+                .filter(call -> call.contains(part))
+                .toList();
+    }
+
+    private String ends(int code, String arguments) throws IOException, InterruptedException {
+        Result result = Script.run(
+                folder,
+                variables,
+                Stream.concat(Stream.of(script.toString()), Stream.of(arguments.split(" ", -1)))
+                        .toArray(String[]::new));
+        assertThat(result.code()).as(arguments + "\n" + result.text()).isEqualTo(code);
+        return result.text();
+    }
+}
