@@ -26,6 +26,17 @@ run() {
   done
 }
 
+# Copies a distribution and creates its archives of classes. Keeps those of an earlier copy with the same jars.
+# usage: copy_with_archives DISTRIBUTION COPY
+copy_with_archives() {
+  mkdir -p "${2%/*}"
+  exec 9>"$2.lock"
+  flock 9
+  if ! diff -rq "$1/lib" "$2/lib" >/dev/null 2>&1; then rm -rf -- "$2"; fi
+  cp -au "$1/." "$2"
+  compgen -G "$2/cds/cli-*" >/dev/null || "$2/bin/muster" archive
+}
+
 cgroup_of() { echo "$rack/cgroup/rack-$(readlink /proc/1/ns/pid | tr -dc 0-9)-$1"; }
 
 # Starts a host. With "systemd" that is its first process, with "container" that of the image or another command, else a shell,
@@ -241,6 +252,13 @@ furnish() {
     'WantedBy=multi-user.target' >etc/systemd/system/rack-sshd.service
   mkdir -p etc/systemd/system/multi-user.target.wants
   ln -sf ../rack-sshd.service etc/systemd/system/multi-user.target.wants/
+  # No node lives long enough to gain from the optimizing compiler, which would take most of the processors.
+  for program in usr/lib/jvm/*/bin/java; do
+    if ! [[ -e $program && ! -e $program.real ]]; then continue; fi
+    mv "$program" "$program.real"
+    printf '#!/bin/sh\nexec /%s.real -XX:TieredStopAtLevel=1 "$@"\n' "$program" >"$program"
+    chmod 0755 "$program"
+  done
   rm -rf etc/muster opt/muster* var/lib/muster*
   mkdir -p var/lib/muster/lost+found
 }

@@ -33,6 +33,7 @@ final class HostsAuthorityIT {
     @BeforeEach
     void switchHostsOn() throws Exception {
         rack = Rack.start(folder);
+        rack.useArchives();
         cluster = new RackCluster(rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3"));
         cluster.powerOn();
         cluster.plugIn();
@@ -79,7 +80,7 @@ final class HostsAuthorityIT {
     /** Ends hosts.sh when it has restarted a node. */
     private void interrupt(String command, String... options) throws Exception {
         Map<String, String> before = cluster.nodes();
-        Process script = rack.startHosts(Rack.DISTRIBUTION, cluster.words(command, options));
+        Process script = rack.startHosts(rack.programs(), cluster.words(command, options));
         await("a node is restarted")
                 .atMost(RackCluster.SOON)
                 .until(() -> before.entrySet().stream().anyMatch(node -> !rack.runs(node.getKey(), node.getValue())));

@@ -35,6 +35,7 @@ final class HostsMembersIT {
     @BeforeEach
     void switchHostsOn() throws Exception {
         rack = Rack.start(folder);
+        rack.useArchives();
         RackCluster hosts = new RackCluster(
                 rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3", "delta", "10.77.0.4"));
         hosts.powerOn();
@@ -63,7 +64,7 @@ final class HostsMembersIT {
 
         rack.cutPower("gamma");
         for (String command : new String[] {"renew", "up"}) {
-            Result left = rack.hosts(Rack.DISTRIBUTION, command, ALPHA, BETA, GAMMA);
+            Result left = rack.hosts(rack.programs(), command, ALPHA, BETA, GAMMA);
             assertThat(left.code()).as(left.text()).isEqualTo(5);
             assertThat(left.text()).contains("left out: " + GAMMA);
         }
@@ -85,7 +86,7 @@ final class HostsMembersIT {
 
     private void removedHostReturns() throws Exception {
         succeeds("remove", GAMMA, ALPHA, BETA);
-        assertThat(rack.hosts(Rack.DISTRIBUTION, "add", GAMMA, ALPHA, BETA).text())
+        assertThat(rack.hosts(rack.programs(), "add", GAMMA, ALPHA, BETA).text())
                 .contains("has the node n3, which is no member");
         succeeds("down", GAMMA);
         isDone(rack.on("gamma", "rm -r /etc/muster/muster.yaml /var/lib/muster/*"));
@@ -96,7 +97,7 @@ final class HostsMembersIT {
     private void othersAreRestartedAtOnce() throws Exception {
         String alpha = nodeOn("alpha");
         String beta = nodeOn("beta");
-        Result restarted = rack.hosts(Rack.DISTRIBUTION, "restart", ALPHA, BETA, GAMMA, "--at-once");
+        Result restarted = rack.hosts(rack.programs(), "restart", ALPHA, BETA, GAMMA, "--at-once");
         assertThat(restarted.code()).as(restarted.text()).isEqualTo(5);
         assertThat(restarted.text()).contains("2 nodes serve", "left out: " + GAMMA);
         assertThat(nodeOn("alpha")).isNotEmpty().isNotEqualTo(alpha);
@@ -105,7 +106,7 @@ final class HostsMembersIT {
 
     /** Ends hosts.sh when the node has turned the backup into its data. */
     private void interruptRestore(Path backup) throws Exception {
-        Process script = rack.startHosts(Rack.DISTRIBUTION, "up", DELTA, "--restore", backup.toString());
+        Process script = rack.startHosts(rack.programs(), "up", DELTA, "--restore", backup.toString());
         String restored = "cd /var/lib/muster && test -e identity && ! test -e restore";
         await().atMost(RackCluster.SOON).until(() -> rack.on("delta", restored).code() == 0);
         List<ProcessHandle> connections = script.descendants().toList();
@@ -119,7 +120,7 @@ final class HostsMembersIT {
                 "cd /etc/muster && cp -p tls/ca.pem tls/n1*.pem . && rm -r tls && sed -i s,/tls/,/, muster.yaml"));
         succeeds("restart", DELTA);
         succeeds("status", DELTA);
-        assertThat(rack.hosts(Rack.DISTRIBUTION, "renew", DELTA).text()).contains("TLS was set up by hand");
+        assertThat(rack.hosts(rack.programs(), "renew", DELTA).text()).contains("TLS was set up by hand");
     }
 
     /** With the commands of the manual. A new cluster then starts on the same host. */
@@ -137,7 +138,7 @@ final class HostsMembersIT {
     }
 
     private String succeeds(String... arguments) throws Exception {
-        return isDone(rack.hosts(Rack.DISTRIBUTION, arguments));
+        return isDone(rack.hosts(rack.programs(), arguments));
     }
 
     private static String isDone(Result result) {

@@ -38,6 +38,7 @@ final class HostsReplacementIT {
     @BeforeEach
     void switchHostsOn() throws Exception {
         rack = Rack.start(folder);
+        rack.useArchives();
         former = new RackCluster(rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3"));
         next = new RackCluster(rack, Map.of("delta", "10.77.0.4", "epsilon", "10.77.0.5", "zeta", "10.77.0.6"));
         for (RackCluster hosts : List.of(former, next)) {
@@ -72,13 +73,13 @@ final class HostsReplacementIT {
     }
 
     private void replace(String... hosts) throws Exception {
-        Result replaced = rack.hosts(Rack.DISTRIBUTION, words(hosts));
+        Result replaced = rack.hosts(rack.programs(), words(hosts));
         assertThat(replaced.code()).as(replaced.text()).isZero();
     }
 
     /** Reboots a host while the members change, and ends hosts.sh at the same time. */
     private void cutPowerDuringReplacement(String host, String... hosts) throws Exception {
-        Process script = rack.startHosts(Rack.DISTRIBUTION, words(hosts));
+        Process script = rack.startHosts(rack.programs(), words(hosts));
         await("the members change")
                 .atMost(RackCluster.SOON)
                 .pollInterval(Duration.ofMillis(20))

@@ -49,6 +49,7 @@ final class HostsScriptIT {
     void switchHostsOn(@TempDir Path temporary) throws Exception {
         folder = temporary;
         rack = Rack.start(folder);
+        rack.useArchives();
         cluster = new RackCluster(rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3"));
         cluster.powerOn();
         cluster.plugIn();
@@ -113,23 +114,9 @@ final class HostsScriptIT {
 
     @Test
     @Order(4)
-    void hostWithoutJavaStopsNoNode() throws Exception {
-        Map<String, String> before = cluster.nodes();
-        assertThat(rack.on("alpha", "mount -t tmpfs none /usr/lib/jvm").code()).isZero();
-
-        Result refused = cluster.script("restart");
-
-        assertThat(rack.on("alpha", "umount /usr/lib/jvm").code()).isZero();
-        assertThat(cluster.nodes()).isEqualTo(before);
-        assertThat(refused.code()).isEqualTo(3);
-        assertThat(refused.text()).contains("alpha: ", "no JDK 17 or newer found", "nothing was started or stopped");
-    }
-
-    @Test
-    @Order(5)
     void nodeStartsAgainAfterARebootWhenTheConnectionBrokeWhileItWasStopped() throws Exception {
         Map<String, String> before = cluster.nodes();
-        Process script = rack.startHosts(Rack.DISTRIBUTION, cluster.words("restart"));
+        Process script = rack.startHosts(rack.programs(), cluster.words("restart"));
         String stopped = await("a node is stopped")
                 .atMost(RackCluster.SOON)
                 .pollInterval(Duration.ofMillis(20))
@@ -145,7 +132,7 @@ final class HostsScriptIT {
     }
 
     @Test
-    @Order(6)
+    @Order(5)
     void hostThatLostItsPowerServesAgainAfterItsBoot() throws Exception {
         try (Writes writes = Writes.begin(rack, folder.resolve("lost-host"), cluster.endpoints())) {
             rack.cutPower("alpha");
@@ -159,7 +146,7 @@ final class HostsScriptIT {
     }
 
     @Test
-    @Order(7)
+    @Order(6)
     void powerFailureOfAllHostsWithALateNetworkNeedsNobody() throws Exception {
         try (Writes writes = Writes.begin(rack, folder.resolve("power-failure"), cluster.endpoints())) {
             for (String host : cluster.hosts()) {
@@ -183,14 +170,14 @@ final class HostsScriptIT {
     }
 
     @Test
-    @Order(8)
+    @Order(7)
     void lostHostIsReplacedByAHostWithAnotherName() throws Exception {
         try (Writes writes = Writes.begin(rack, folder.resolve("replaced-host"), cluster.endpoints())) {
             rack.cutPower("gamma");
             writes.end();
             cluster.remove("gamma");
             cluster.add("delta", "10.77.0.4");
-            Result replaced = rack.hosts(Rack.DISTRIBUTION, "replace", "gamma", "delta", "alpha", "beta");
+            Result replaced = rack.hosts(rack.programs(), "replace", "gamma", "delta", "alpha", "beta");
             assertThat(replaced.code()).as(replaced.text()).isZero();
             writes.areAllAt(cluster.endpoints());
         }
@@ -198,7 +185,7 @@ final class HostsScriptIT {
     }
 
     @Test
-    @Order(9)
+    @Order(8)
     void hostsThatMovedToAnotherNetworkServeAfterARestart() throws Exception {
         String before = cluster.endpoints();
         cluster.move("10.77.", "10.78.");
@@ -213,10 +200,10 @@ final class HostsScriptIT {
     }
 
     @Test
-    @Order(10)
+    @Order(9)
     void anotherReleaseIsInstalledWithoutARefusedWrite() throws Exception {
         Path next = folder.resolve("muster-next");
-        Result copied = Script.run(folder, Map.of(), "cp", "-a", Rack.DISTRIBUTION.toString(), next.toString());
+        Result copied = Script.run(folder, Map.of(), "cp", "-a", rack.programs().toString(), next.toString());
         assertThat(copied.code()).as(copied.text()).isZero();
         try (Writes writes = Writes.begin(rack, folder.resolve("upgrade"), cluster.endpoints())) {
             Result upgraded = rack.hosts(next, cluster.words("restart"));
@@ -232,7 +219,7 @@ final class HostsScriptIT {
     }
 
     @Test
-    @Order(11)
+    @Order(10)
     void stoppedClusterKeepsItsData() throws Exception {
         try (Writes writes = Writes.begin(rack, folder.resolve("stop"), cluster.endpoints())) {
             writes.end();

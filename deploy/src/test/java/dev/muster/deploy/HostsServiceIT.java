@@ -33,6 +33,7 @@ final class HostsServiceIT {
     @BeforeEach
     void switchHostsOn() throws Exception {
         rack = Rack.start(folder);
+        rack.useArchives();
         cluster = new RackCluster(rack, Map.of("alpha", "10.77.0.1"));
         cluster.powerOn();
         cluster.plugIn();

@@ -29,6 +29,7 @@ final class HostsShortIT {
     @BeforeEach
     void switchHostsOn() throws Exception {
         rack = Rack.start(folder);
+        rack.useArchives();
         cluster = new RackCluster(rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3"));
         for (String host : cluster.hosts()) {
             rack.powerOn(host, false);

@@ -44,6 +44,7 @@ final class HostsUpgradeIT {
     void switchHostsOn(@TempDir Path temporary) throws Exception {
         folder = temporary;
         rack = Rack.start(folder);
+        rack.useArchives();
         cluster = new RackCluster(rack, Map.of("alpha", "10.77.0.1", "beta", "10.77.0.2", "gamma", "10.77.0.3"));
         for (String host : cluster.hosts()) {
             rack.powerOn(host, true);

@@ -27,7 +27,6 @@ final class Rack {
     static final Path DISTRIBUTION =
             Path.of(System.getProperty("muster.distribution")).toAbsolutePath();
 
-    private static final String LAUNCHER = DISTRIBUTION.resolve("bin/muster").toString();
     private static final String SCRIPT =
             Path.of("src/test/resources/rack.sh").toAbsolutePath().toString();
     private static final Path SYSTEMD = Path.of("/lib/systemd/systemd");
@@ -38,6 +37,8 @@ final class Rack {
     private final Process process;
     private final long first;
     private final Map<String, String> addresses = new TreeMap<>();
+
+    private Path programs = DISTRIBUTION;
 
     private Rack(Path folder, Path inside, Process process) {
         this.folder = folder;
@@ -80,6 +81,20 @@ final class Rack {
         BufferedReader words = process.inputReader();
         assertThat(words.readLine()).as("see rack.log").isEqualTo("ready");
         return new Rack(folder, inside, process);
+    }
+
+    /**
+     * Uses a copy of the distribution with archives of classes from now on, which halve the start of each program. The first
+     * test after a build creates them.
+     */
+    void useArchives() throws IOException, InterruptedException {
+        programs = DISTRIBUTION.resolveSibling("archived").resolve(DISTRIBUTION.getFileName());
+        rack("copy_with_archives", DISTRIBUTION.toString(), programs.toString());
+    }
+
+    /** Returns the distribution that the commands of this rack use. */
+    Path programs() {
+        return programs;
     }
 
     /** Switches a host on; with systemd, if it is wanted and this machine has it. Its cable is not plugged in. */
@@ -151,6 +166,8 @@ final class Rack {
                 StrictHostKeyChecking no
                 UserKnownHostsFile /dev/null
                 LogLevel ERROR
+                KexAlgorithms curve25519-sha256
+                Ciphers aes128-gcm@openssh.com
                 """.formatted(inside));
         Files.writeString(config(), config);
     }
@@ -192,8 +209,8 @@ final class Rack {
     /** Runs commands of the manual in the parent of the folder "tls", on a machine that is none of the hosts. */
     Result shell(String commands) throws IOException, InterruptedException {
         String setup = "cd \"$0\"; PATH=$1:$PATH; ssh() { command ssh $MUSTER_SSH_OPTIONS \"$@\"; }\n";
-        String programs = DISTRIBUTION.resolve("bin").toString();
-        return run(Stream.of("bash", "-e", "-c", setup + commands, folder.toString(), programs));
+        String path = programs.resolve("bin").toString();
+        return run(Stream.of("bash", "-e", "-c", setup + commands, folder.toString(), path));
     }
 
     /** Runs a command on a host. */
@@ -239,7 +256,7 @@ final class Rack {
 
     /** Runs a command of Muster on a machine of the network that is none of the hosts. */
     Result muster(String... arguments) throws IOException, InterruptedException {
-        return run(Stream.concat(Stream.of(LAUNCHER), Stream.of(arguments)));
+        return run(Stream.concat(Stream.of(programs.resolve("bin/muster").toString()), Stream.of(arguments)));
     }
 
     /** Runs a Java program of this build on a machine of the network that is none of the hosts. */

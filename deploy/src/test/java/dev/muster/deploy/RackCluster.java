@@ -108,7 +108,7 @@ final class RackCluster {
 
     /** Runs a command of hosts.sh for all hosts of the cluster. */
     Result script(String command, String... options) throws IOException, InterruptedException {
-        return rack.hosts(Rack.DISTRIBUTION, words(command, options));
+        return rack.hosts(rack.programs(), words(command, options));
     }
 
     String succeeds(String command, String... options) throws IOException, InterruptedException {
