@@ -53,6 +53,12 @@ public record Manifest(
         Memory memory,
         List<Route> routes) {
 
+    /** Whether the unit runs {@code muster server}, directly or behind a program such as {@code nice}. */
+    public boolean isRegistryNode() {
+        int program = argv.indexOf("server") - 1;
+        return program >= 0 && ("/" + argv.get(program)).endsWith("/muster");
+    }
+
     /**
      * The registration of a unit.
      *

@@ -22,11 +22,17 @@ import org.jspecify.annotations.Nullable;
  * each attempt, because a missing address, name or disk may become available later. This state ends when the unit has
  * run for a whole budget window, or when the host reboots. If the budget is 0, only an operator can restart the unit.
  *
+ * <p>A node of the registry that refuses its data folder is given up at once, and not retried: the operator needs the
+ * folder, which each start locks. The next keeper process tries it once more.
+ *
  * <p>No transition waits for the registry. Not thread-safe.
  */
 public final class UnitStateMachine {
     /** The minimum retry interval of a unit that was given up. A longer maximum backoff takes precedence. */
     private static final Duration MIN_GAVE_UP_RETRY = Duration.ofSeconds(30);
+
+    /** How {@code muster server} ends if its data is damaged, it was removed, or a standby site has taken over. */
+    private static final Exit DATA_REFUSED = new Exit(Exit.Cause.EXIT, 77);
 
     private final Manifest manifest;
     private final RandomGenerator random;
@@ -321,12 +327,37 @@ public final class UnitStateMachine {
                 nextStart = now;
             }
             case HUNG -> endedUnexpectedly((cause == null ? "hung" : cause) + pid, now);
-            case STARTING, READY, UNREADY -> endedUnexpectedly(exit + pid, now);
+            case STARTING, READY, UNREADY -> {
+                if (manifest.isRegistryNode() && exit.equals(DATA_REFUSED)) {
+                    endedForGood(exit + pid, now);
+                } else {
+                    endedUnexpectedly(exit + pid, now);
+                }
+            }
         }
     }
 
     /** Handles an end that no operator requested. */
     private void endedUnexpectedly(String reason, Instant now) {
+        ended(reason, now);
+        if (shouldRun) {
+            scheduleRestart(reason, now);
+        }
+    }
+
+    private void endedForGood(String reason, Instant now) {
+        ended(reason, now);
+        String text = reason + "; the node refuses its data and is not started again until an operator starts it";
+        if (!gaveUp) {
+            recordIncident(IncidentType.GAVE_UP, starts + 1, text);
+        }
+        cause = text;
+        gaveUp = true;
+        endedAt = null;
+        nextStart = Instant.MAX;
+    }
+
+    private void ended(String reason, Instant now) {
         boolean outcomeMissing = endedAt != null && phase != Phase.READY && phase != Phase.UNREADY;
         process = null;
         actions.add(new Action.Deregister());
@@ -334,9 +365,6 @@ public final class UnitStateMachine {
             recordIncident(IncidentType.after(manifest.kind()), starts, "FAILED: " + reason);
         }
         enterPhase(Phase.DOWN, now);
-        if (shouldRun) {
-            scheduleRestart(reason, now);
-        }
     }
 
     private void scheduleRestart(String reason, Instant now) {

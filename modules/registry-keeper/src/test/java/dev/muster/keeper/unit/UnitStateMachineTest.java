@@ -93,6 +93,26 @@ final class UnitStateMachineTest {
     }
 
     @Test
+    void nodeThatRefusesItsDataWaitsForAnOperator() {
+        Exit refused = new Exit(Exit.Cause.EXIT, 77);
+        startAndBecomeReady();
+        machine.exited(refused, now);
+        assertThat(advanceUntilStart()).as("another program").isZero();
+
+        Manifest node = manifest(Kind.TECHNICAL, 3, List.of("/opt/muster/bin/muster", "server", "--config", "file"));
+        machine = UnitStateMachine.resume(node, UnitRecord.NEW, null, BOOT, now, new Random(1));
+        startAndBecomeReady();
+        machine.exited(refused, now);
+        assertThat(incidentTypes(machine.takeActions())).containsExactly(IncidentType.GAVE_UP);
+        machine.tick(true, now.plus(Duration.ofDays(1)));
+        assertThat(machine.takeActions()).isEmpty();
+        assertThat(machine.toRecord().cause()).contains("exit 77", "until an operator starts it");
+
+        machine.start(now);
+        assertThat(advanceUntilStart()).isZero();
+    }
+
+    @Test
     void crashLoopWaitsLongerAndLongerAndIsGivenUp() {
         startAndBecomeReady();
         List<Long> waits = new ArrayList<>();
@@ -438,11 +458,15 @@ final class UnitStateMachineTest {
     }
 
     private static Manifest manifest(Kind kind, int budget) {
+        return manifest(kind, budget, List.of("/bin/true"));
+    }
+
+    private static Manifest manifest(Kind kind, int budget, List<String> argv) {
         Probe probe = new Probe(new Target.Tcp("x", "1"), Duration.ofSeconds(1), Duration.ofSeconds(1), 1, 1);
         return new Manifest(
                 "orders-1",
                 kind,
-                List.of("/bin/true"),
+                argv,
                 Map.of(),
                 Path.of("/"),
                 List.of(),
