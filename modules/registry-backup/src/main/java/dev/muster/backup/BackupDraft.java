@@ -2,6 +2,7 @@
 package dev.muster.backup;
 
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;
+import dev.muster.files.DurableFile;
 import dev.muster.files.OutputDraft;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,7 +18,7 @@ public final class BackupDraft implements AutoCloseable {
 
     BackupDraft(Path file) throws IOException {
         this.file = file;
-        this.draft = OutputDraft.create(file);
+        this.draft = OutputDraft.create(file, DurableFile.OWNER_AND_GROUP);
     }
 
     /** The stream for the bytes of the backup. */

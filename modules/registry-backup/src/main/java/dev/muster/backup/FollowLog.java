@@ -2,6 +2,7 @@
 package dev.muster.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.muster.files.DurableFile;
 import dev.muster.v1.FollowBackupResponse;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -41,7 +43,9 @@ final class FollowLog implements AutoCloseable {
 
     static FollowLog create(Path file) throws IOException {
         FollowLog log = new FollowLog(FileChannel.open(
-                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING));
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
+                DurableFile.OWNER_AND_GROUP));
         log.write(ByteBuffer.wrap(MAGIC));
         return log;
     }

@@ -25,6 +25,10 @@ public final class DurableFile {
     public static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
+    /** The attribute of a new file that only its owner and, unless the umask forbids it, its group can read. */
+    public static final FileAttribute<?> OWNER_AND_GROUP =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
+
     private DurableFile() {}
 
     /**

@@ -2,6 +2,7 @@
 package dev.muster.server.recover;
 
 import dev.muster.core.snapshot.SnapshotCodec;
+import dev.muster.files.DurableFile;
 import dev.muster.files.OutputDraft;
 import dev.muster.server.Logging;
 import dev.muster.server.config.ExitCode;
@@ -87,7 +88,7 @@ public final class Main {
                                 + recovered.highestIndex()
                                 + " or more; nothing was written (--up-to-damage saves the readable part)");
             }
-            try (OutputDraft draft = OutputDraft.create(file)) {
+            try (OutputDraft draft = OutputDraft.create(file, DurableFile.OWNER_AND_GROUP)) {
                 write(recovered, draft);
             }
             Identity identity = folder.identity();
