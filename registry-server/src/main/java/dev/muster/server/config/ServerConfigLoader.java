@@ -2,9 +2,7 @@
 package dev.muster.server.config;
 
 import dev.muster.config.node.ConfigException;
-import dev.muster.config.node.Member;
-import dev.muster.config.node.Preset;
-import dev.muster.config.node.Setting;
+import dev.muster.config.node.NodeRules;
 import dev.muster.config.node.SettingKey;
 import dev.muster.config.node.SettingKeys;
 import dev.muster.config.node.Settings;
@@ -16,7 +14,6 @@ import dev.muster.server.config.ServerConfig.LogFiles;
 import dev.muster.server.config.ServerConfig.Snapshots;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,28 +49,21 @@ public final class ServerConfigLoader {
     }
 
     private EffectiveConfig load() {
-        Preset preset = settings.get(SettingKeys.PRESET);
-        settings.addMissing(List.of(
-                new Setting(SettingKeys.ELECTION_TIMEOUT.name(), preset.electionTimeout(), "preset " + preset)));
-        ServerConfig config = build(preset);
+        NodeRules.apply(settings);
+        ServerConfig config = build();
         settings.throwIfInvalid();
         return new EffectiveConfig(config, settings.all(), settings.warnings());
     }
 
-    private ServerConfig build(Preset preset) {
+    private ServerConfig build() {
         String node = settings.get(SettingKeys.NODE);
-        List<Member> peers = settings.get(SettingKeys.PEERS);
-        Member self = self(node, peers);
-        settings.addMissing(List.of(
-                new Setting(SettingKeys.LISTEN.name(), self.client().toString(), SettingKeys.PEERS.name()),
-                new Setting(SettingKeys.ADVERTISE.name(), self.client().host(), SettingKeys.PEERS.name())));
-        ServerConfig config = new ServerConfig(
+        return new ServerConfig(
                 node,
                 settings.get(SettingKeys.DATA),
                 settings.get(SettingKeys.LISTEN),
                 settings.get(SettingKeys.ADVERTISE),
                 settings.get(SettingKeys.CLUSTER),
-                peers,
+                settings.get(SettingKeys.PEERS),
                 settings.optional(SettingKeys.STANDBY).orElse(List.of()),
                 settings.get(SettingKeys.INSECURE),
                 new TlsSettings(settings).read(node),
@@ -88,7 +78,7 @@ public final class ServerConfigLoader {
                         settings.optional(SettingKeys.DNS_LISTEN),
                         settings.get(SettingKeys.XDS)),
                 settings.get(SettingKeys.LIMIT_REQUESTS),
-                preset,
+                settings.get(SettingKeys.PRESET),
                 settings.get(SettingKeys.ELECTION_TIMEOUT),
                 new Snapshots(
                         settings.get(SettingKeys.SNAPSHOT_ENTRIES),
@@ -106,8 +96,6 @@ public final class ServerConfigLoader {
                         settings.get(SettingKeys.EXPIRY_WINDOW),
                         settings.get(SettingKeys.EXPIRY_HOLD)),
                 settings.get(SettingKeys.RESTORE_LOCK_PAUSE));
-        new PeerRules(settings).check(config, self);
-        return config;
     }
 
     /** Reads the setting of a bridge that needs the HTTP port. */
@@ -117,20 +105,5 @@ public final class ServerConfigLoader {
             settings.warn(bridge.name() + ": on has no effect without the HTTP port; set http to on");
         }
         return enabled;
-    }
-
-    /**
-     * Returns the entry of this node in the peers. If there is none, records a problem and returns another entry, so
-     * that the validation can continue.
-     */
-    private Member self(String node, List<Member> peers) {
-        Optional<Member> self =
-                peers.stream().filter(peer -> peer.name().equals(node)).findFirst();
-        if (self.isEmpty() && settings.usable(SettingKeys.NODE, SettingKeys.PEERS)) {
-            settings.refuse(
-                    SettingKeys.NODE,
-                    "one of peers: " + peers.stream().map(Member::name).collect(Collectors.joining(", ")));
-        }
-        return self.orElse(peers.get(0));
     }
 }

@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.config;
+package dev.muster.config.node;
 
 import dev.muster.config.HostPort;
-import dev.muster.config.node.Member;
-import dev.muster.config.node.Ports;
-import dev.muster.config.node.SettingKeys;
-import dev.muster.config.node.Settings;
-import dev.muster.config.node.TlsMode;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HashSet;
@@ -29,19 +24,20 @@ final class PeerRules {
     /**
      * Records a problem or a warning for each violated rule. {@code self} is the entry of this node in {@code peers}.
      */
-    void check(ServerConfig config, Member self) {
+    void check(Member self) {
+        List<Member> peers = settings.get(SettingKeys.PEERS);
         if (settings.usable(SettingKeys.PEERS)) {
-            checkNamesAndPorts(config.peers());
-            checkHostNames(config.peers());
-            checkSize(config.peers().size());
+            checkNamesAndPorts(peers);
+            checkHostNames(peers);
+            checkSize(peers.size());
         }
         if (settings.usable(SettingKeys.NODE, SettingKeys.PEERS, SettingKeys.LISTEN, SettingKeys.ADVERTISE)) {
-            checkOwnAddress(config, self);
+            checkOwnAddress(self);
         }
         if (settings.usable(SettingKeys.INSECURE, SettingKeys.TLS_MODE)
-                && !config.insecure()
-                && config.tls().mode() != TlsMode.REQUIRE) {
-            checkLoopbackOnly(config);
+                && !settings.get(SettingKeys.INSECURE)
+                && settings.get(SettingKeys.TLS_MODE) != TlsMode.REQUIRE) {
+            checkLoopbackOnly();
         }
     }
 
@@ -103,12 +99,12 @@ final class PeerRules {
         }
     }
 
-    private void checkOwnAddress(ServerConfig config, Member self) {
+    private void checkOwnAddress(Member self) {
         HostPort own = self.client();
-        if (config.listen().port() != own.port()) {
+        if (settings.get(SettingKeys.LISTEN).port() != own.port()) {
             settings.refuse(SettingKeys.LISTEN, "port " + own.port() + ", as peers says of " + self.name());
         }
-        if (!config.advertise().equals(own.host())) {
+        if (!settings.get(SettingKeys.ADVERTISE).equals(own.host())) {
             settings.refuse(SettingKeys.ADVERTISE, own.host() + ", as peers says of " + self.name());
         } else if (own.isWildcard()) {
             settings.refuse(SettingKeys.PEERS, "an address that others can call, not " + self);
@@ -116,13 +112,15 @@ final class PeerRules {
     }
 
     /** A node that accepts plaintext connections listens on loopback only, unless the operator has allowed more. */
-    private void checkLoopbackOnly(ServerConfig config) {
+    private void checkLoopbackOnly() {
         String expected =
                 "a loopback address, tls.mode=require, or insecure=true: without TLS, every program that reaches a"
                         + " port can read and change the registry; set insecure=true only in a network that you trust";
-        if (settings.usable(SettingKeys.LISTEN) && !config.listen().isLoopback()) {
+        if (settings.usable(SettingKeys.LISTEN)
+                && !settings.get(SettingKeys.LISTEN).isLoopback()) {
             settings.refuse(SettingKeys.LISTEN, expected);
-        } else if (settings.usable(SettingKeys.ADVERTISE) && !HostPort.isLoopback(config.advertise())) {
+        } else if (settings.usable(SettingKeys.ADVERTISE)
+                && !HostPort.isLoopback(settings.get(SettingKeys.ADVERTISE))) {
             settings.refuse(SettingKeys.ADVERTISE, expected);
         }
     }
