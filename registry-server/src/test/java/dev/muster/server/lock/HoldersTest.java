@@ -65,7 +65,7 @@ final class HoldersTest extends LockFixture {
                 CompletableFuture.failedFuture(ReplicaException.of(Reason.REASON_UNKNOWN_OUTCOME, "no answer")));
         CompletableFuture<Result> barrier = new CompletableFuture<>();
         replica.answerNextSubmit(barrier);
-        pass(TTL + 100);
+        pass(TTL + 50);
         var renewal = renew(ann);
         pass(1_000);
         assertThat(renewal).isNotDone();
