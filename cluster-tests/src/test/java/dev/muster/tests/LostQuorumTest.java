@@ -73,6 +73,7 @@ final class LostQuorumTest {
     }
 
     @Test
+    @Tag("long")
     void allNodesKilledAtOnceLoseNoAcknowledgedWrite(TestCluster cluster) {
         Workload writers = cluster.startWriters(4).awaitMore(300);
         cluster.nodes().parallelStream().forEach(TestNode::kill);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 final class StoppedNodeTest {
 
     @Test
+    @Tag("long")
     void stoppedLeaderExitsWithZeroAndAnotherNodeLeads(TestCluster cluster) {
         Workload writers = cluster.startWriters(4).awaitMore(100);
         TestNode leader = cluster.awaitLeader();
