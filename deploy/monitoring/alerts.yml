@@ -143,6 +143,16 @@ groups:
             its host, 'muster keeper ps' and 'muster keeper logs backup' show why. If the backups were moved or given up, silence this
             alert for a week.
 
+      - alert: MusterFollowedBackupLags
+        expr: max by (job) (muster_followed_backups{state=~"stale|ended"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has a followed backup that has ended or stays behind."
+          description: >-
+            A standby site would lose all newer changes. 'muster status' names the host and the folder, and the command that forgets a
+            folder that was given up. On that host, 'muster keeper ps' and 'muster keeper logs' show the cause.
+
       # A keeper is known for a week after it was lost.
       - alert: MusterKeeperLost
         expr: max by (job) (muster_keepers) < max by (job) (max_over_time(muster_keepers[1w]))

@@ -25,6 +25,9 @@ tests:
       # One attempt fails, and the process is restarted.
       - {series: 'muster_backups{job="m", instance="a", state="good"}', values: '2x1209 1x3 2x436 1x5 2x142'}
       - {series: 'muster_backups{job="m", instance="a", state="failing"}', values: '0x1209 1x3 0x585'}
+      # The follower is restarted.
+      - {series: 'muster_followed_backups{job="m", instance="a", state="current"}', values: '1x1197 0x3 1x598'}
+      - {series: 'muster_followed_backups{job="m", instance="a", state="ended"}', values: '0x1197 1x3 0x598'}
       - {series: 'muster_instances{job="m", instance="a"}', values: '100x1600 80x199'}
       # One node restarts, and a keeper is replaced within five minutes.
       - {series: 'muster_keepers{job="m", instance="a"}', values: '3x1199 0x3 3x596'}
@@ -54,6 +57,7 @@ tests:
       - {series: 'muster_backup_last_success_timestamp_seconds{job="m", instance="a"}', values: '0x1800'}
       - {series: 'muster_backups{job="m", instance="a", state="good"}', values: '2x1000 0x799'}
       - {series: 'muster_backups{job="m", instance="a", state="failing"}', values: '0x1000 1x799'}
+      - {series: 'muster_followed_backups{job="m", instance="a", state="ended"}', values: '0x1000 1x799'}
       - {series: 'muster_instances{job="m", instance="a"}', values: '100x1730 50x69'}
       - {series: 'muster_keepers{job="m", instance="a"}', values: '3x1000 2x799'}
     promql_expr_test:
@@ -72,6 +76,7 @@ tests:
           - {labels: '{alertname="MusterBackupTooOld"}', value: 1}
           - {labels: '{alertname="MusterBackupFails"}', value: 1}
           - {labels: '{alertname="MusterBackupLost"}', value: 1}
+          - {labels: '{alertname="MusterFollowedBackupLags"}', value: 1}
           - {labels: '{alertname="MusterInstancesDropped"}', value: 1}
           - {labels: '{alertname="MusterKeeperLost"}', value: 1}
     alert_rule_test:

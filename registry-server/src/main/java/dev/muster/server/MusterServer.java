@@ -7,7 +7,6 @@ import dev.muster.core.RegistryState;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.founding.Founding;
 import dev.muster.server.founding.RemovalDetector;
-import dev.muster.server.founding.StandbySite;
 import dev.muster.server.health.HealthMonitor;
 import dev.muster.server.health.MajorityCheck;
 import dev.muster.server.health.NodeHealth;
@@ -30,6 +29,9 @@ import dev.muster.server.rpc.RpcConfig;
 import dev.muster.server.rpc.RpcServer;
 import dev.muster.server.rpc.service.LocalNode;
 import dev.muster.server.rpc.service.NodeInfo;
+import dev.muster.server.standby.StandbyCheck;
+import dev.muster.server.standby.StandbySite;
+import dev.muster.server.standby.Succession;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.DiskSpace;
 import dev.muster.server.storage.Identity;
@@ -79,6 +81,7 @@ public final class MusterServer implements AutoCloseable {
     private final NodeMetrics metrics = new NodeMetrics(Version.CURRENT);
     private final RpcServer rpc;
     private final Founding founding;
+    private final Succession succession;
     private final PeerRequestHandler peerRequests;
     private final Bridges bridges;
     private final HttpPorts http;
@@ -100,7 +103,8 @@ public final class MusterServer implements AutoCloseable {
             reports.add(folder.quarantineReport());
         }
         this.founding = new Founding(folder, configuredPeers(), calls, LOG::info);
-        this.peerRequests = new PeerRequestHandler(folder, founding);
+        this.succession = new Succession(folder, calls);
+        this.peerRequests = new PeerRequestHandler(folder, founding, succession);
         this.rpc = openClientPort();
         rpc.services().acceptLocalOperator(OperatorToken.create(folder.operatorTokenFile(), random));
         LoopbackAddressCheck.problem(
@@ -120,8 +124,9 @@ public final class MusterServer implements AutoCloseable {
         warnings.addAll(http.warnings());
     }
 
-    private List<String> warnings() {
-        return Stream.concat(warnings.stream(), tls.expiryWarning(Instant.now()).stream())
+    private List<String> warnings(StandbyCheck standby) {
+        return Stream.of(warnings.stream(), tls.expiryWarning(Instant.now()).stream(), standby.warnings().stream())
+                .flatMap(each -> each)
                 .toList();
     }
 
@@ -176,11 +181,12 @@ public final class MusterServer implements AutoCloseable {
 
     private void joinCluster(DiskSpace space) throws InterruptedException {
         Identity identity = founding.decide();
-        StandbyCheck standby = new StandbyCheck(folder, identity, standbySite(identity));
-        standby.beforeStart();
+        StandbyCheck standby =
+                new StandbyCheck(folder, configuredPeers(), standbySite(identity), succession, loop, LOG::warn);
+        refuseIfReplaced(standby);
         RaftReplica started = startReplica(founding.self(), identity);
         replica = started;
-        standby.repeat(loop, started, fatal);
+        standby.repeat(started, this::stopServing, this::endReplaced);
         peerRequests.serve(started);
         bridges.follow(started);
         awaitEpoch(identity.clusterId(), started);
@@ -192,7 +198,7 @@ public final class MusterServer implements AutoCloseable {
         monitorMembership(folder.identity(), started);
         healthMonitor = HealthMonitor.start(
                 new HealthMonitor.Dependencies(
-                        config, folder, started, health, metrics, calls, reports, fatal, this::warnings),
+                        config, folder, started, health, metrics, calls, reports, fatal, () -> warnings(standby)),
                 space,
                 founding.self().clientAddress(),
                 this::taskFailed);
@@ -200,6 +206,20 @@ public final class MusterServer implements AutoCloseable {
         reports.add("started version " + Version.CURRENT + " with storage id " + identity.storageId() + " after "
                 + (folder.cleanlyClosed() ? "an orderly stop" : "a first start or a crash"));
         started.repairs().forEach(reports::add);
+    }
+
+    private static void refuseIfReplaced(StandbyCheck standby) throws InterruptedException {
+        try {
+            standby.beforeStart().get().ifPresent(reason -> {
+                throw new StorageException(Kind.UNUSABLE, reason);
+            });
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the standby site was not asked", e);
+        }
+    }
+
+    private void endReplaced(String message) {
+        fatal.end(Fatal.Cause.REPLACED, message, new IllegalStateException(message));
     }
 
     private RaftReplica startReplica(Peer self, Identity identity) throws InterruptedException {
@@ -262,10 +282,12 @@ public final class MusterServer implements AutoCloseable {
     }
 
     private void monitorMembership(Identity identity, RaftReplica started) {
-        RemovalDetector removal = new RemovalDetector(identity, configuredPeers(), calls, started::members, reason -> {
-            String message = reason + "; " + folder.readmissionInstructions();
-            fatal.end(Fatal.Cause.REPLACED, message, new IllegalStateException(message));
-        });
+        RemovalDetector removal = new RemovalDetector(
+                identity,
+                configuredPeers(),
+                calls,
+                started::members,
+                reason -> endReplaced(reason + "; " + folder.readmissionInstructions()));
         PeerListCheck peerList = new PeerListCheck(configuredPeers(), LOG::warn);
         loop.every(MEMBERSHIP_CHECK_INTERVAL, () -> {
             if (started.leadership().leader().isEmpty()) {
@@ -288,7 +310,7 @@ public final class MusterServer implements AutoCloseable {
 
     private StandbySite standbySite(Identity identity) {
         return new StandbySite(
-                identity, config.standby().stream().map(HostPort::toString).toList(), calls, calls::status);
+                identity, config.standby().stream().map(HostPort::toString).toList(), calls, calls::statusUnlessSilent);
     }
 
     private RaftOptions raftOptions() {
@@ -356,10 +378,14 @@ public final class MusterServer implements AutoCloseable {
         }
     }
 
-    private void closeComponents() {
+    private void stopServing() {
         http.close();
         bridges.close();
         rpc.stopAccepting();
+    }
+
+    private void closeComponents() {
+        stopServing();
         RegistryServices running = services;
         if (running != null) {
             running.close();

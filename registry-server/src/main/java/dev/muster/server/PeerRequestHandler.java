@@ -13,6 +13,7 @@ import dev.muster.server.raft.RaftReplica;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.rpc.service.PeerDirectory;
+import dev.muster.server.standby.Succession;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.Identity;
 import dev.muster.v1.Reason;
@@ -24,11 +25,13 @@ import org.jspecify.annotations.Nullable;
 final class PeerRequestHandler implements PeerDirectory {
     private final DataFolder folder;
     private final Founding founding;
+    private final Succession succession;
     private volatile @Nullable RaftReplica replica;
 
-    PeerRequestHandler(DataFolder folder, Founding founding) {
+    PeerRequestHandler(DataFolder folder, Founding founding, Succession succession) {
         this.folder = folder;
         this.founding = founding;
+        this.succession = succession;
     }
 
     /** Answers with the state of this replica from now on. */
@@ -38,6 +41,7 @@ final class PeerRequestHandler implements PeerDirectory {
 
     @Override
     public IdentifyResponse identify(IdentifyRequest request) {
+        succession.hear(request);
         Identity identity = folder.identity();
         RaftReplica current = replica;
         IdentifyResponse.Builder answer = IdentifyResponse.newBuilder()
@@ -48,7 +52,8 @@ final class PeerRequestHandler implements PeerDirectory {
                 .setLeads(current != null && current.leadership().leads())
                 .setSupportedFeatureLevel(Limits.FEATURE_LEVEL)
                 .setFeatureLevel(featureLevel(current))
-                .setBackup(folder.backupFingerprint());
+                .setBackup(folder.backupFingerprint())
+                .setReplaced(succession.finding().orElse(""));
         if (identity.phase() == Identity.Phase.MEMBER) {
             members(current, identity)
                     .forEach(peer -> answer.addMembers(dev.muster.internal.v1.Peer.newBuilder()

@@ -87,12 +87,20 @@ final class StandbyTest {
                     .start()) {
                 assertHasEveryWriteUpTo(promoted, load, second.client());
                 assertNumbersAreNew(load, second.client());
-                first.nodes().forEach(node -> node.set("standby=" + endpoints(second)));
-                assertReturningNodeEndsBeforeItWrites(first);
-                // All nodes return at once, as after a power cut. A slow one gets no answer in time, and starts.
-                assertNodesEnd(first.nodes(), () -> first.nodes().forEach(TestNode::start));
-                assertStartedNodesEndAtTheNextCheck(first.nodes(), second);
-                assertStartedNodesEndAtTheNextCheck(List.of(first.node(1)), second);
+                // The other nodes can learn it only from this one.
+                first.node(1).set("standby=" + endpoints(second));
+                assertStartedNodesWarnAndEndAtTheNextCheck(first, second);
+
+                // All nodes return at once, as after a power cut, and the standby site is silent.
+                second.nodes().parallelStream().forEach(TestNode::kill);
+                assertNodesEndBeforeTheyWrite(first);
+
+                for (TestNode node : first.nodes()) {
+                    Files.delete(node.data().resolve("replaced"));
+                }
+                List.of(first.node(2), first.node(3)).forEach(node -> node.set("standby=" + endpoints(second)));
+                second.heal();
+                assertNodesEndBeforeTheyWrite(first);
                 assertThat(second.awaitLeader().status().position().epochOrdinal())
                         .isGreaterThan(1);
             }
@@ -150,23 +158,23 @@ final class StandbyTest {
         assertThat(narrow.add(client.keyspace(NARROW).next())).isTrue();
     }
 
-    private static void assertReturningNodeEndsBeforeItWrites(TestCluster first) throws IOException {
+    private static void assertNodesEndBeforeTheyWrite(TestCluster first) throws IOException {
         Map<String, Long> before = data(first);
-
-        assertNodesEnd(List.of(first.node(1)), first.node(1)::start);
-
+        assertNodesEnd(first.nodes(), () -> first.nodes().forEach(TestNode::start));
         assertThat(data(first)).isEqualTo(before);
     }
 
     /** The nodes start while the standby site is down. */
-    private static void assertStartedNodesEndAtTheNextCheck(List<TestNode> nodes, TestCluster second) {
+    private static void assertStartedNodesWarnAndEndAtTheNextCheck(TestCluster first, TestCluster second) {
         second.nodes().parallelStream().forEach(TestNode::kill);
-        nodes.forEach(TestNode::start);
-        await("the nodes answer")
+        first.nodes().forEach(TestNode::start);
+        await("the first site warns")
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(100))
-                .until(() -> nodes.stream().allMatch(node -> node.findStatus().isPresent()));
-
-        assertNodesEnd(nodes, second::heal);
+                .until(() -> first.node(1).findStatus().stream()
+                        .flatMap(status -> status.warnings().stream())
+                        .anyMatch(warning -> warning.contains("no backup follows this cluster")));
+        assertNodesEnd(first.nodes(), second::heal);
     }
 
     private static void assertNodesEnd(List<TestNode> nodes, Runnable cause) {

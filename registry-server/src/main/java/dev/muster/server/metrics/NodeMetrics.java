@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.metrics;
 
+import dev.muster.core.RegistryState;
+import dev.muster.core.catalog.Catalog;
+import dev.muster.server.backup.BackupFolders;
 import dev.muster.v1.StatusResponse;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Info;
@@ -32,7 +35,7 @@ public final class NodeMetrics {
     private final MetricsPage page;
     private volatile Supplier<Map<String, Instant>> certificates = Map::of;
     private volatile IntSupplier keepers = () -> 0;
-    private volatile Supplier<BackupCounts> backups = () -> BackupCounts.NONE;
+    private volatile Supplier<Catalog> backups = () -> RegistryState.empty().catalog();
 
     /** {@code version} is the release of this node. */
     public NodeMetrics(String version) {
@@ -67,7 +70,7 @@ public final class NodeMetrics {
                 "muster_backups",
                 "Folders with regular backups that are listed, by the result of the last attempt.",
                 series -> {
-                    BackupCounts counts = backups.get();
+                    BackupFolders.Regular counts = BackupFolders.regular(backups.get());
                     series.call(counts.good(), "good");
                     series.call(counts.failing(), "failing");
                 },
@@ -75,7 +78,18 @@ public final class NodeMetrics {
         factory.gauge(
                 "muster_backup_due_timestamp_seconds",
                 "When the next regular backup is or was due, in the folder where that is earliest. 0 without such backups.",
-                series -> series.call((double) backups.get().due()));
+                series -> series.call(
+                        (double) BackupFolders.regular(backups.get()).due()));
+        factory.gauge(
+                "muster_followed_backups",
+                "Folders of followed backups, by whether they keep up, are behind, or have lost their process.",
+                series -> {
+                    BackupFolders.Followed counts = BackupFolders.followed(backups.get());
+                    series.call(counts.current(), "current");
+                    series.call(counts.stale(), "stale");
+                    series.call(counts.ended(), "ended");
+                },
+                "state");
         registry.register(status);
         Info.builder()
                 .name("muster_build_info")
@@ -115,8 +129,8 @@ public final class NodeMetrics {
         keepers = current;
     }
 
-    /** Shows these numbers of regular backups from now on. */
-    public void followBackups(Supplier<BackupCounts> current) {
+    /** Shows the backups that are registered in this catalog from now on. */
+    public void followBackups(Supplier<Catalog> current) {
         backups = current;
     }
 

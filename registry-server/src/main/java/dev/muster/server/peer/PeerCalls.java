@@ -23,12 +23,17 @@ import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.StatusRequest;
 import dev.muster.v1.StatusResponse;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Calls to the client ports of other nodes. Works before this node is a member of a cluster. Each call has a deadline.
@@ -94,9 +99,33 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
 
     /** Requests the status of the node at host:port, which may be this node. */
     public CompletableFuture<StatusResponse> status(String address) {
-        return call(answer -> ClusterGrpc.newStub(channel(address))
+        return call(statusCall(address));
+    }
+
+    /**
+     * Like {@link #status}, but empty if the connection is refused or the time is over. Everything else, such as a failed
+     * TLS handshake or an unknown name, is a failure.
+     */
+    public CompletableFuture<Optional<StatusResponse>> statusUnlessSilent(String address) {
+        return call(statusCall(address), failure -> failure).handle((status, failure) -> {
+            if (failure != null && !isSilence(Status.fromThrowable(failure))) {
+                throw new ReplicaException(Statuses.error(failure));
+            }
+            return Optional.ofNullable(status);
+        });
+    }
+
+    /** "No route to host" is how a network reports its own timeout for a machine that is off. */
+    private static boolean isSilence(Status status) {
+        return status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                || status.getCause() instanceof ConnectException
+                || status.getCause() instanceof NoRouteToHostException;
+    }
+
+    private Consumer<StreamObserver<StatusResponse>> statusCall(String address) {
+        return answer -> ClusterGrpc.newStub(channel(address))
                 .withDeadline(connector.deadlineAfter(STATUS_TIMEOUT))
-                .status(StatusRequest.getDefaultInstance(), answer));
+                .status(StatusRequest.getDefaultInstance(), answer);
     }
 
     /** Requests the newest state hashes of the node at host:port. */
@@ -114,6 +143,10 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
     }
 
     private static <T> CompletableFuture<T> call(Consumer<StreamObserver<T>> start) {
+        return call(start, failure -> new ReplicaException(Statuses.error(failure)));
+    }
+
+    private static <T> CompletableFuture<T> call(Consumer<StreamObserver<T>> start, UnaryOperator<Throwable> mapping) {
         CompletableFuture<T> future = new CompletableFuture<>();
         start.accept(new StreamObserver<>() {
             @Override
@@ -123,7 +156,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
 
             @Override
             public void onError(Throwable failure) {
-                future.completeExceptionally(new ReplicaException(Statuses.error(failure)));
+                future.completeExceptionally(mapping.apply(failure));
             }
 
             @Override

@@ -170,8 +170,7 @@ public final class RpcServices {
             ServiceEntry keepers = backend.replica().state().catalog().service("muster", "keeper");
             return keepers == null ? 0 : keepers.size();
         });
-        metrics.followBackups(
-                () -> RegularBackups.count(backend.replica().state().catalog()));
+        metrics.followBackups(() -> backend.replica().state().catalog());
     }
 
     /** The identity of this node. */

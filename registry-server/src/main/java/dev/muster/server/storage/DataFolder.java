@@ -5,7 +5,9 @@ import dev.muster.files.DurableFile;
 import dev.muster.server.storage.StorageException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
@@ -30,6 +32,7 @@ import java.util.zip.CRC32C;
  * snapshots.tmpTIME/  the previous snapshots during an installation; remains if the node was killed at that moment
  * events/       the event log; other nodes have copies of it
  * restore       a backup from which the node founds a new cluster; deleted when it has become a snapshot
+ * replaced      exists if a standby site has replaced the cluster, and says how that is known
  * probe         the last write of {@link DiskProbe}
  * operator-token  the token for the operator of this host, see {@link OperatorToken}
  * tmp/          snapshots that are being written or received
@@ -37,10 +40,12 @@ import java.util.zip.CRC32C;
  * quarantined/  the content that was moved away for that reason, kept for the operator
  * </pre>
  *
- * Not thread-safe, except for {@link #quarantine}: confined to the thread that starts and stops the node.
+ * Not thread-safe, except for {@link #identity}, {@link #quarantine} and {@link #markReplaced}:
+ * confined to the thread that starts and stops the node.
  */
 public final class DataFolder implements AutoCloseable {
     private static final String BACKUP = "restore";
+    private static final String REPLACED = "replaced";
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final Path root;
@@ -48,7 +53,7 @@ public final class DataFolder implements AutoCloseable {
     private final boolean cleanlyClosed;
     private final String backupFingerprint;
     private final String quarantineReport;
-    private Identity identity;
+    private volatile Identity identity;
 
     private DataFolder(
             Path root,
@@ -248,9 +253,32 @@ public final class DataFolder implements AutoCloseable {
 
     /** Instructions for the operator of a node whose cluster continues at the standby site. */
     public String successionInstructions() {
-        return "what this site wrote since then is only in " + root + ": 'muster recover FILE --data " + root
-                + "' makes a backup of it; to use this host again, empty the folder and name the members of the other"
-                + " cluster in `peers`";
+        return "this node never serves again with the data in " + root + "; 'muster recover FILE --data " + root
+                + "' makes a backup of what this site wrote last; to use this host again, empty the folder and name the"
+                + " members of the other cluster in `peers`";
+    }
+
+    /** Stores durably that a standby site has replaced the cluster, and how that is known. Thread-safe. */
+    public void markReplaced(String finding) {
+        Path file = root.resolve(REPLACED);
+        try {
+            DurableFile.replace(file, (finding + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new StorageException(Kind.IO, "cannot write " + file + ": " + e, e);
+        }
+    }
+
+    /** What {@link #markReplaced} has stored. The file counts whatever it contains. */
+    public Optional<String> replacedMark() {
+        Path file = root.resolve(REPLACED);
+        try {
+            String finding = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
+            return Optional.of(finding.isEmpty() ? "the standby site has taken over, as " + file + " says" : finding);
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new StorageException(Kind.IO, "cannot read " + file + ": " + e, e);
+        }
     }
 
     /**

@@ -2,6 +2,7 @@
 package dev.muster.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.config.node.TlsMode;
 import dev.muster.server.config.ServerConfig;
@@ -91,6 +92,20 @@ final class CertificateAccessTest {
                         .getIncarnation())
                 .isPositive();
         assertThat(denied(channel("orders")).getReason()).isEqualTo(Reason.REASON_PERMISSION_DENIED);
+    }
+
+    @Test
+    void theCertificateOfANodeSeesTheBackupsAndNothingElse() {
+        LookupRequest backups = LookupRequest.newBuilder()
+                .setNamespace("muster")
+                .setService("backup")
+                .build();
+
+        assertThat(registry(channel("node-2")).lookup(backups).hasHeader()).isTrue();
+        assertThatThrownBy(() -> registry(channel("node-2"))
+                        .lookup(backups.toBuilder().setService("keeper").build()))
+                .hasMessageContaining("PERMISSION_DENIED");
+        assertThatThrownBy(() -> registry(channel("orders")).lookup(backups)).hasMessageContaining("PERMISSION_DENIED");
     }
 
     @Test

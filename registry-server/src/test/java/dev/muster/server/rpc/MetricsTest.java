@@ -85,6 +85,20 @@ final class MetricsTest {
     }
 
     @Test
+    void followedBackupsAreCountedAlsoAfterTheirEnd() {
+        registerBackup("a", Status.STATUS_UP, Map.of());
+        registerBackup("a-last", Status.STATUS_DOWN, Map.of());
+        registerBackup("b", Status.STATUS_DOWN, Map.of());
+        registerBackup("c-last", Status.STATUS_DOWN, Map.of());
+        registerBackup("regular-last", Status.STATUS_UP, Map.of("interval", "PT24H"));
+
+        assertThat(series())
+                .containsEntry("muster_followed_backups{state=\"current\"}", 1.0)
+                .containsEntry("muster_followed_backups{state=\"stale\"}", 1.0)
+                .containsEntry("muster_followed_backups{state=\"ended\"}", 1.0);
+    }
+
+    @Test
     void nextBackupIsDueOneIntervalAfterTheLastGoodOneOfEachFolder() {
         String due = "muster_backup_due_timestamp_seconds";
         registerBackup("foreign", Status.STATUS_UP, Map.of("interval", "daily", "last-good", "yesterday"));

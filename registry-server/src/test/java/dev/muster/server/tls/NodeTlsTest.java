@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.config.node.TlsMode;
 import dev.muster.server.Hang;
+import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerServer;
@@ -97,6 +98,19 @@ final class NodeTlsTest {
                             folder.resolve("other/n2-key.pem")))));
             assertThatThrownBy(() -> ports.ping(stranger)).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> ports.status(stranger)).isInstanceOf(StatusRuntimeException.class);
+        }
+    }
+
+    @Test
+    void aFailedHandshakeIsNoSilence() throws IOException {
+        String address;
+        try (PeerCalls calls = new PeerCalls(tls("require", "other", "n2"));
+                Ports ports = new Ports(tls("require", "own", "n1"))) {
+            address = "127.0.0.1:" + ports.clients.getPort();
+            assertThatThrownBy(calls.statusUnlessSilent(address)::join).hasMessageContaining("PKIX");
+        }
+        try (PeerCalls calls = new PeerCalls(NodeTls.OFF)) {
+            assertThat(calls.statusUnlessSilent(address).join()).isEmpty();
         }
     }
 

@@ -2,7 +2,6 @@
 package dev.muster.server.rpc.access;
 
 import com.google.protobuf.Message;
-import dev.muster.core.AccessGate;
 import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
 import dev.muster.v1.ExpectedDenial;
@@ -47,7 +46,7 @@ public final class AccessDryRun {
             rules = current;
         }
         try {
-            AccessGate.check(current.restricted(), caller.identity(), request);
+            caller.checkPermission(current.restricted(), request);
         } catch (Rejection denied) {
             add(caller.describe(), denied.error().getMessage().split(";", 2)[0]);
         }

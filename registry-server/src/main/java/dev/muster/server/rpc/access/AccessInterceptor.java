@@ -2,7 +2,6 @@
 package dev.muster.server.rpc.access;
 
 import com.google.protobuf.Message;
-import dev.muster.core.AccessGate;
 import dev.muster.core.access.AccessControl;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.Statuses;
@@ -40,7 +39,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                 if (message instanceof Message request) {
                     try {
                         AccessControl access = replica.state().access();
-                        AccessGate.check(access, caller.identity(), request);
+                        caller.checkPermission(access, request);
                         dryRun.check(access, caller, request);
                     } catch (RuntimeException denied) {
                         rejected = true;

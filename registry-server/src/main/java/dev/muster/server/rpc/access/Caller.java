@@ -2,7 +2,11 @@
 package dev.muster.server.rpc.access;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.muster.core.AccessGate;
+import dev.muster.core.access.AccessControl;
 import dev.muster.internal.v1.Stamp;
+import dev.muster.server.backup.BackupFolders;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.server.tls.PeerCertificate;
@@ -43,12 +47,16 @@ public final class Caller {
     private final ByteString tokenHash;
     private final String certificate;
 
+    /** Whether the client itself has presented the certificate of a node. */
+    private final boolean isNode;
+
     private Caller(
             Authenticator authenticator,
             String address,
             String node,
             boolean forwarded,
             String certificate,
+            boolean isNode,
             Metadata headers) {
         this.authenticator = authenticator;
         this.address = address;
@@ -58,11 +66,13 @@ public final class Caller {
         this.requestKey = headers.get(REQUEST_KEY);
         this.tokenHash = Authenticator.tokenHash(headers);
         this.certificate = certificate;
+        this.isNode = isNode;
     }
 
     /** Returns the caller for a client of this process. */
     static Caller of(LocalCaller client, String self, Authenticator authenticator) {
-        return new Caller(authenticator, client.address(), self, false, client.certificate(), client.toMetadata());
+        return new Caller(
+                authenticator, client.address(), self, false, client.certificate(), false, client.toMetadata());
     }
 
     /** The caller of the current call. May be used only on the thread of a handler. */
@@ -91,6 +101,17 @@ public final class Caller {
      */
     public String identity() {
         return authenticator.identify(tokenHash, certificate);
+    }
+
+    /**
+     * Fails unless the caller has the permission for the request. The certificate of a node, with which {@code muster doctor}
+     * runs on its host, may also see the state of the backups.
+     */
+    public void checkPermission(AccessControl access, Message request) {
+        String identity = identity();
+        if (!(isNode && BackupFolders.areReadBy(request))) {
+            AccessGate.check(access, identity, request);
+        }
     }
 
     /** The time until the credential of the caller expires; empty if it does not expire. */
@@ -155,19 +176,19 @@ public final class Caller {
             String self, Authenticator authenticator, NodeTls tls, ServerCall<?, ?> call, Metadata headers) {
         SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         if (remote instanceof InProcessSocketAddress) {
-            return new Caller(authenticator, address(headers), self, false, certificate(headers), headers);
+            return new Caller(authenticator, address(headers), self, false, certificate(headers), false, headers);
         }
         PeerCertificate peer = PeerCertificate.of(call);
         String node = headers.get(FORWARDED);
         if (node != null && headers.containsKey(PRINCIPAL) && tls.mayForward(peer)) {
             // Only a certificate proves that the other side is a node, and may say which certificate the client has.
             String certificate = peer.node() ? certificate(headers) : "";
-            return new Caller(authenticator, address(headers), node, true, certificate, headers);
+            return new Caller(authenticator, address(headers), node, true, certificate, false, headers);
         }
         String remoteAddress = remote instanceof InetSocketAddress inet && inet.getAddress() != null
                 ? inet.getAddress().getHostAddress()
                 : "unknown";
-        return new Caller(authenticator, remoteAddress, self, false, peer.name(), headers);
+        return new Caller(authenticator, remoteAddress, self, false, peer.name(), peer.node(), headers);
     }
 
     private static String address(Metadata headers) {

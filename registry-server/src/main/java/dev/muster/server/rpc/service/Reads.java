@@ -148,7 +148,7 @@ public final class Reads {
     public LookupResponse answer(LookupRequest request, Caller caller) {
         long age = age(request.getRead());
         RegistryState state = replica.state();
-        AccessGate.check(state.access(), caller.identity(), request);
+        caller.checkPermission(state.access(), request);
         return lookups.answer(state, request, state.header(age));
     }
 
