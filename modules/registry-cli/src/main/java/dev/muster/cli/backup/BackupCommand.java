@@ -146,7 +146,7 @@ public final class BackupCommand {
                 "Starts with a full backup, or continues after the newest revision in the folder. Any "
                         + "node can serve it. Prints the newest durable revision in the folder, and how many "
                         + "revisions the folder is behind.",
-                "'muster status' shows this, too. An event reports a folder that is behind for 30 s or "
+                "'muster status' shows this, too, and warns after this command has ended. An event reports a folder that is behind for 30 s or "
                         + "silent for 10 s.",
                 "verify, inspect and restore accept the folder in place of a file."
             })
@@ -161,7 +161,9 @@ public final class BackupCommand {
                             BackupRegistration entry =
                                     BackupRegistration.announce(context, client, target, folder.revision())) {
                         ContactRecorder contacts = new ContactRecorder(context, client.cluster(), site);
-                        new BackupFolderWriter(context, folder, entry, contacts).follow(client.backups());
+                        LastingEntry lasting = new LastingEntry(
+                                context, client, BackupInstance.lastFollowed(target, folder.revision()));
+                        new BackupFolderWriter(context, folder, entry, lasting, contacts).follow(client.backups());
                         return ExitCode.OK;
                     } catch (IOException e) {
                         throw new UncheckedIOException(FileProblem.text(e), e);

@@ -47,6 +47,7 @@ final class BackupFolderWriter implements Backups.Follower {
     private final Context context;
     private final BackupFolder folder;
     private final BackupRegistration registration;
+    private final LastingEntry lasting;
     private final ContactRecorder contacts;
     private final Output.Feed<Lag> feed;
     private Lag printed = new Lag(-1, 0);
@@ -54,10 +55,15 @@ final class BackupFolderWriter implements Backups.Follower {
     private boolean stopped;
 
     BackupFolderWriter(
-            Context context, BackupFolder folder, BackupRegistration registration, ContactRecorder contacts) {
+            Context context,
+            BackupFolder folder,
+            BackupRegistration registration,
+            LastingEntry lasting,
+            ContactRecorder contacts) {
         this.context = context;
         this.folder = folder;
         this.registration = registration;
+        this.lasting = lasting;
         this.contacts = contacts;
         this.feed = context.output().feed(COLUMNS, Lag::json);
         this.nextPrint = context.deadline(Duration.ZERO);
@@ -88,6 +94,7 @@ final class BackupFolderWriter implements Backups.Follower {
     @Override
     public boolean frame(Position position, byte[] piece) {
         contacts.updateEndpoints();
+        lasting.write();
         return write(position, piece);
     }
 

@@ -4,6 +4,7 @@ package dev.muster.cli.backup;
 import dev.muster.backup.BackupArchive.Whole;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
+import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -36,7 +37,7 @@ final class BackupInstance {
     /** Why the last regular backup failed. */
     static final String PROBLEM = "problem";
 
-    /** Ends the id of the instance that {@link #last} describes. The metrics of the nodes know it, too. */
+    /** Ends the id of the instances that stay when their process ends. The metrics of the nodes know it, too. */
     static final String LAST = "-last";
 
     private static final int MAX_HOST_CHARS = 64;
@@ -46,6 +47,16 @@ final class BackupInstance {
     /** Describes a folder on this host that follows the registry. */
     static ServiceInstance followed(Path folder) {
         return describe(folder, "", "");
+    }
+
+    /**
+     * Describes such a folder after its process has ended. This instance has no lease. It is down, so that earlier releases show
+     * the folder as stale.
+     */
+    static ServiceInstance lastFollowed(Path folder, long revision) {
+        return describe(folder, "", LAST)
+                .metadata(REVISION, Long.toUnsignedString(revision))
+                .status(InstanceStatus.DOWN);
     }
 
     /** Describes a folder on this host with regular backups. Its id begins with the name of the host, for events. */

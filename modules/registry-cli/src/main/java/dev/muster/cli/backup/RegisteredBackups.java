@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
+import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.output.BackupLag;
 import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.BackupReports;
 import dev.muster.cli.output.Durations;
+import dev.muster.cli.output.EndedFollower;
 import dev.muster.cli.output.RegularBackup;
 import dev.muster.client.Consistency;
 import dev.muster.client.InstanceStatus;
@@ -27,14 +30,25 @@ import java.util.function.Function;
 public final class RegisteredBackups {
     private RegisteredBackups() {}
 
-    /** Returns a report about each registered backup, or an empty list if the registry cannot be read. */
-    public static List<BackupReport> reports(MusterClient client, List<NodeAnswer<NodeStatus>> nodes, Instant now) {
+    /** Returns a report about each registered backup, or the reason why the registry cannot be read. */
+    public static BackupReports reports(MusterClient client, List<NodeAnswer<NodeStatus>> nodes, Instant now) {
+        if (ClusterAvailability.isUnreachable(nodes)) {
+            return BackupReports.UNREACHABLE;
+        }
+        try {
+            return new BackupReports(reports(instances(client), nodes, now), "");
+        } catch (MusterException e) {
+            return new BackupReports(List.of(), e.detail());
+        }
+    }
+
+    private static List<BackupReport> reports(
+            List<ServiceInstance> all, List<NodeAnswer<NodeStatus>> nodes, Instant now) {
         long newest = nodes.stream()
                 .flatMap(node -> node.answer().stream())
                 .mapToLong(status -> status.position().revision())
                 .max()
                 .orElse(0);
-        List<ServiceInstance> all = instances(client);
         Map<String, ServiceInstance> byId = new HashMap<>();
         all.forEach(instance -> byId.put(instance.id(), instance));
         return all.stream()
@@ -45,18 +59,14 @@ public final class RegisteredBackups {
     }
 
     private static List<ServiceInstance> instances(MusterClient client) {
-        try {
-            LookupResult found = client.lookup(LookupQuery.of(BackupInstance.SERVICE)
-                    .namespace(BackupInstance.NAMESPACE)
-                    .withNotServing()
-                    .consistency(Consistency.LOCAL));
-            String epoch = Long.toHexString(found.position().epochId());
-            return found.instances().stream()
-                    .map(instance -> within(epoch, instance))
-                    .toList();
-        } catch (MusterException unavailable) {
-            return List.of();
-        }
+        LookupResult found = client.lookup(LookupQuery.of(BackupInstance.SERVICE)
+                .namespace(BackupInstance.NAMESPACE)
+                .withNotServing()
+                .consistency(Consistency.LOCAL));
+        String epoch = Long.toHexString(found.position().epochId());
+        return found.instances().stream()
+                .map(instance -> within(epoch, instance))
+                .toList();
     }
 
     /** A restored cluster has the instances of the former one, whose backups are not its own. */
@@ -84,7 +94,7 @@ public final class RegisteredBackups {
         Optional<Duration> interval = parse(instance.metadata(), BackupInstance.INTERVAL, Duration::parse)
                 .filter(BackupPlan::isInterval);
         if (interval.isEmpty()) {
-            return lag;
+            return isLast(instance) ? new EndedFollower(lag, ended("follow", instance)) : lag;
         }
         Optional<Instant> lastGood = lastGood(instance).or(() -> lastGood(last));
         // The clocks of two hosts differ a little.
@@ -105,13 +115,18 @@ public final class RegisteredBackups {
 
     private static String problem(ServiceInstance instance, Duration interval, Duration age) {
         if (isLast(instance)) {
-            return "'muster backup run' has ended (start it, or forget the folder with 'muster services deregister"
-                    + " --namespace " + instance.namespace() + " " + instance.service() + "/" + instance.id() + "')";
+            return ended("run", instance);
         }
         String reported = instance.metadata().getOrDefault(BackupInstance.PROBLEM, "");
         return reported.isEmpty() && age.compareTo(BackupPlan.maxAge(interval)) > 0
                 ? "too old (expected: one every " + Durations.rough(interval) + ")"
                 : reported;
+    }
+
+    private static String ended(String command, ServiceInstance last) {
+        return "'muster backup " + command
+                + "' has ended (start it, or forget the folder with 'muster services deregister" + " --namespace "
+                + last.namespace() + " " + last.service() + "/" + last.id() + "')";
     }
 
     private static BackupLag lag(ServiceInstance instance, long newest) {

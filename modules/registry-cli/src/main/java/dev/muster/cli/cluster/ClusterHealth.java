@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the problems of a cluster in the status of its nodes. Pure functions. */
@@ -24,7 +25,7 @@ public final class ClusterHealth {
      */
     public static List<String> problems(ClusterNodes cluster) {
         return Stream.concat(
-                        cluster.nodes().stream()
+                        cluster.withoutOutsiders().nodes().stream()
                                 .filter(node -> node.answer().failure().isPresent())
                                 .map(node -> node.label() + " does not answer: " + NodeProblem.of(node.answer())),
                         findings(cluster).stream().map(Finding::problem))
@@ -78,6 +79,16 @@ public final class ClusterHealth {
         return statuses(cluster).stream()
                 .flatMap(status -> status.warnings().stream().map(warning -> status.node() + ": " + warning))
                 .toList();
+    }
+
+    /** Names the endpoints that do not answer and are no members. Empty if there are none. */
+    public static Optional<String> outsiders(ClusterNodes cluster) {
+        String endpoints = cluster.outsiders().stream()
+                .map(node -> node.answer().endpoint())
+                .collect(Collectors.joining(", "));
+        return endpoints.isEmpty()
+                ? Optional.empty()
+                : Optional.of("these endpoints do not answer, and are no members of the cluster: " + endpoints);
     }
 
     /** Describes how many further failures the cluster tolerates. Empty if the members are unknown. */

@@ -69,6 +69,24 @@ public record ClusterNodes(List<NodeRow> nodes, List<Member> members) {
         return notAmong(answers(), members);
     }
 
+    /**
+     * Returns the endpoints that do not answer and are no members, such as those of a standby site. As long as a member was
+     * not queried, each endpoint may be another address of it.
+     */
+    List<NodeRow> outsiders() {
+        List<NodeRow> unnamed = nodes.stream()
+                .filter(node -> node.answer().answer().isEmpty() && node.name().isEmpty())
+                .toList();
+        return unnamed.isEmpty() || members.isEmpty() || !unqueried().isEmpty() ? List.of() : unnamed;
+    }
+
+    /** Returns the nodes on which the health of the cluster depends. */
+    public ClusterNodes withoutOutsiders() {
+        List<NodeRow> outsiders = outsiders();
+        return new ClusterNodes(
+                nodes.stream().filter(node -> !outsiders.contains(node)).toList(), members);
+    }
+
     /** Returns the answers of all nodes. */
     public List<NodeAnswer<NodeStatus>> answers() {
         return nodes.stream().map(NodeRow::answer).toList();

@@ -5,7 +5,7 @@ import dev.muster.cli.backup.RegisteredBackups;
 import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.BackupReports;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.StatusView;
 import dev.muster.client.MusterClient;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
         description = {
             "Asks each endpoint, and each other member, separately. Works while nodes are down",
             "and without a leader. Exits with 0 if all nodes serve and a leader is known, with 2 if no node",
-            "is reachable, and otherwise with 5."
+            "is reachable, and otherwise with 5. A silent endpoint that is no member does not count."
         })
 public final class StatusCommand implements Callable<Integer> {
     private final Context context;
@@ -41,9 +41,7 @@ public final class StatusCommand implements Callable<Integer> {
         ClusterNodes cluster = ClusterNodes.query(client.cluster());
         List<NodeAnswer<NodeStatus>> nodes = cluster.answers();
         List<String> problems = ClusterHealth.problems(cluster);
-        List<BackupReport> backups = ClusterAvailability.isUnreachable(nodes)
-                ? List.of()
-                : RegisteredBackups.reports(client, nodes, Instant.now());
+        BackupReports backups = RegisteredBackups.reports(client, nodes, Instant.now());
         Output output = context.output();
         output.list(
                 StatusView.COLUMNS,
@@ -52,8 +50,12 @@ public final class StatusCommand implements Callable<Integer> {
         if (ClusterAvailability.isUnreachable(nodes)) {
             throw ClusterAvailability.unreachable(context.settings(), nodes);
         }
-        backups.forEach(backup -> output.talk(backup.sentence()));
-        UpgradeHint.hint(nodes).ifPresent(output::talk);
+        backups.known().forEach(backup -> output.talk(backup.sentence()));
+        if (!backups.failure().isEmpty()) {
+            output.talk(backups.failureSentence());
+        }
+        ClusterHealth.outsiders(cluster).ifPresent(output::talk);
+        UpgradeHint.hint(cluster.withoutOutsiders().answers()).ifPresent(output::talk);
         ClusterHealth.warnings(cluster).forEach(warning -> output.talk("warning: " + warning));
         ClusterHealth.tolerance(cluster).ifPresent(output::talk);
         problems.forEach(problem -> output.talk("not healthy: " + problem));

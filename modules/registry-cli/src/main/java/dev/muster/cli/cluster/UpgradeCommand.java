@@ -39,11 +39,12 @@ public final class UpgradeCommand {
     }
 
     private ExitCode show(MusterClient client) {
-        ClusterNodes cluster = ClusterNodes.query(client.cluster());
+        ClusterNodes cluster = ClusterNodes.query(client.cluster()).withoutOutsiders();
         if (ClusterAvailability.isUnreachable(cluster.answers())) {
             throw ClusterAvailability.unreachable(context.settings(), cluster.answers());
         }
-        List<BackupReport> backups = RegisteredBackups.reports(client, cluster.answers(), Instant.now());
+        List<BackupReport> backups = RegisteredBackups.reports(client, cluster.answers(), Instant.now())
+                .known();
         List<UpgradeStep> steps = UpgradePlan.steps(cluster);
         List<String> problems = UpgradePlan.problems(cluster);
         List<String> warnings = UpgradePlan.warnings(cluster, backups);

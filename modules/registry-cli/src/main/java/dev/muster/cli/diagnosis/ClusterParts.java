@@ -11,7 +11,7 @@ import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.Settings;
 import dev.muster.cli.doctor.NodeHttp;
-import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.BackupReports;
 import dev.muster.cli.output.EventView;
 import dev.muster.cli.output.NodeRow;
 import dev.muster.cli.output.StatusView;
@@ -60,7 +60,7 @@ final class ClusterParts {
         try {
             ClusterNodes cluster = ClusterNodes.queryEndpoints(client.cluster());
             boolean reachable = !ClusterAvailability.isUnreachable(cluster.answers());
-            bundle.json("status.json", () -> status(client, cluster, reachable));
+            bundle.json("status.json", () -> status(client, cluster));
             if (!reachable) {
                 bundle.missing("events.json, nodes", "no node is reachable");
                 return ExitCode.UNREACHABLE;
@@ -77,9 +77,8 @@ final class ClusterParts {
         }
     }
 
-    private static JsonObject status(MusterClient client, ClusterNodes cluster, boolean reachable) {
-        List<BackupReport> backups =
-                reachable ? RegisteredBackups.reports(client, cluster.answers(), Instant.now()) : List.of();
+    private static JsonObject status(MusterClient client, ClusterNodes cluster) {
+        BackupReports backups = RegisteredBackups.reports(client, cluster.answers(), Instant.now());
         return StatusView.document(
                 cluster.nodes(), ClusterHealth.problems(cluster), backups, cluster.failuresTolerated());
     }

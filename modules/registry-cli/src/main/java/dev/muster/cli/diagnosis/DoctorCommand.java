@@ -19,10 +19,10 @@ import picocli.CommandLine.Option;
         name = "doctor",
         header = "Checks this host and the cluster, and names the remedy for each finding.",
         description = {
-            "Checks disks, clocks, limits, names, ports, certificates, permissions, releases, backups, and what "
+            "Checks the configuration, the keeper, disks, clocks, limits, names, ports, certificates, permissions, releases, backups, and what "
                     + "'muster status' shows. On a host without a node it checks only what clients need.",
             "Changes nothing, and connects only to the endpoints. Run it as root, so that it can read everything.",
-            "Exits with 0 if everything is in order or there are only notes, and otherwise with 5."
+            "Exits with 0 if everything is in order or there are only notes, and otherwise with 5, also if a check could not run."
         })
 public final class DoctorCommand implements Callable<Integer> {
     private final Context context;

@@ -9,18 +9,23 @@ import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.context.GlobalOptions;
 import dev.muster.cli.context.Settings;
 import dev.muster.cli.doctor.Cluster;
 import dev.muster.cli.doctor.Doctor;
 import dev.muster.cli.doctor.Finding;
+import dev.muster.cli.doctor.Installation;
 import dev.muster.cli.doctor.NodeSettings;
 import dev.muster.cli.doctor.Severity;
-import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.keeper.KeeperCommand;
+import dev.muster.cli.output.BackupReports;
 import dev.muster.cli.process.LocalNode;
 import dev.muster.client.Member;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
+import dev.muster.config.FileProblem;
 import dev.muster.config.UnreadableFileException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -53,8 +58,35 @@ final class HostExamination {
     HostExamination(Context context, @Nullable Path config) {
         this.context = context;
         this.file = config != null ? config : NodeSettings.defaultFile(context.environment());
-        this.given = config != null ? context.settingsFor(config) : context.settings();
         this.node = config != null || Files.exists(file) ? read(config != null) : Optional.empty();
+        this.given =
+                withHostVariables(config != null ? context.settingsFor(config) : context.settings(), config != null);
+    }
+
+    /** Takes what the user has not named from the variables of the keeper. The peers of a node win over its endpoints. */
+    private Settings withHostVariables(Settings named, boolean hasConfig) {
+        Settings keeper;
+        try {
+            keeper = new GlobalOptions().resolve(HostVariables.beside(file), warning -> {});
+        } catch (IOException | CliException e) {
+            findings.add(new Finding(
+                    Severity.WARNING,
+                    "configuration",
+                    "the variables of the keeper beside " + file + " cannot be used: "
+                            + (e instanceof IOException problem ? FileProblem.text(problem) : e.getMessage()),
+                    "run this as root, or correct what the message names"));
+            return named;
+        }
+        boolean hasEndpoints =
+                hasConfig || node.isPresent() || named.endpoints().areNamed();
+        return new Settings(
+                hasEndpoints || !keeper.endpoints().areNamed() ? named.endpoints() : keeper.endpoints(),
+                named.discovery(),
+                named.namespace(),
+                named.format(),
+                named.timeout(),
+                named.tls().isPresent() ? named.token() : named.token().or(keeper::token),
+                named.tls().or(keeper::tls));
     }
 
     private Optional<NodeSettings> read(boolean required) {
@@ -87,7 +119,7 @@ final class HostExamination {
         return node;
     }
 
-    /** Returns the settings for calls to the cluster, with the certificates of the node if the user has named none. */
+    /** Returns the settings for calls to the cluster, with the certificates of the node if there are no others. */
     Settings settings() {
         return given.tls().isPresent() ? given : given.with(node.flatMap(NodeSettings::tls));
     }
@@ -104,7 +136,11 @@ final class HostExamination {
         Cluster cluster = cluster();
         Optional<Path> process = process().map(found -> PROC.resolve(Long.toString(found.pid())));
         List<Finding> all = new ArrayList<>(findings);
-        all.addAll(Doctor.onThisHost(settings().tls()).examine(node, process, cluster));
+        Installation installation = new Installation(
+                file,
+                context.environment(),
+                () -> KeeperCommand.state(KeeperCommand.dataFolder(context.environment())));
+        all.addAll(Doctor.onThisHost(settings().tls()).examine(installation, node, process, cluster));
         all.sort(Comparator.comparing(Finding::severity));
         return all;
     }
@@ -119,16 +155,16 @@ final class HostExamination {
                     "cluster",
                     "the nodes could not be asked: " + e.getMessage(),
                     "correct the endpoints and certificates of this command"));
-            return new Cluster(List.of(), List.of(), List.of(), settings.tls());
+            return new Cluster(List.of(), List.of(), BackupReports.UNREACHABLE, settings.tls());
         }
     }
 
     private static Cluster ask(MusterClient client, Settings settings) {
         ClusterNodes nodes = ClusterNodes.queryEndpoints(client.cluster());
         boolean reachable = !ClusterAvailability.isUnreachable(nodes.answers());
-        List<BackupReport> backups =
-                reachable ? RegisteredBackups.reports(client, nodes.answers(), Instant.now()) : List.of();
-        return new Cluster(nodes.nodes(), reachable ? shown(nodes) : List.of(), backups, settings.tls());
+        BackupReports backups = RegisteredBackups.reports(client, nodes.answers(), Instant.now());
+        return new Cluster(
+                nodes.withoutOutsiders().nodes(), reachable ? shown(nodes) : List.of(), backups, settings.tls());
     }
 
     /** Returns what the status of the nodes shows. */
@@ -137,7 +173,13 @@ final class HostExamination {
         ClusterHealth.warnings(nodes)
                 .forEach(warning ->
                         shown.add(Finding.ofMessage(Severity.WARNING, "status", warning, "read the log of this node")));
-        if (UpgradeHint.hint(nodes.answers()).isPresent()) {
+        ClusterHealth.outsiders(nodes)
+                .ifPresent(text -> shown.add(new Finding(
+                        Severity.NOTE,
+                        "cluster",
+                        text,
+                        "remove them from the endpoints unless they belong to a standby site")));
+        if (UpgradeHint.hint(nodes.withoutOutsiders().answers()).isPresent()) {
             shown.add(new Finding(
                     Severity.NOTE,
                     "versions",
@@ -147,7 +189,7 @@ final class HostExamination {
         String unqueried = nodes.unqueried().stream().map(Member::node).collect(Collectors.joining(", "));
         if (!unqueried.isEmpty()) {
             shown.add(new Finding(
-                    Severity.NOTE,
+                    Severity.WARNING,
                     "cluster",
                     "members that are not among the endpoints were not examined: " + unqueried,
                     "add them to `peers`, or name them with --endpoints"));

@@ -2,6 +2,7 @@
 package dev.muster.cli.doctor;
 
 import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.BackupReports;
 import dev.muster.cli.output.RegularBackup;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,22 +11,28 @@ import java.util.List;
 final class BackupCheck implements Check {
     private static final String SUBJECT = "backup";
 
-    private final List<BackupReport> backups;
+    private final BackupReports backups;
 
-    BackupCheck(List<BackupReport> backups) {
+    BackupCheck(BackupReports backups) {
         this.backups = backups;
     }
 
     @Override
     public List<Finding> run() {
-        if (backups.isEmpty()) {
+        if (!backups.failure().isEmpty()) {
+            return List.of(Finding.warning(
+                    SUBJECT,
+                    backups.failureSentence(),
+                    "run this with credentials that may read the service muster/backup, such as those of the keeper"));
+        }
+        if (backups.known().isEmpty()) {
             return List.of(Finding.note(
                     SUBJECT,
-                    "no backup is registered, or this caller may not see it",
+                    "no backup is registered",
                     "save one each night with 'muster backup schedule', or each change with 'muster backup follow'"));
         }
         List<Finding> findings = new ArrayList<>();
-        for (BackupReport backup : backups) {
+        for (BackupReport backup : backups.known()) {
             if (!backup.problem().isEmpty()) {
                 findings.add(Finding.warning(
                         SUBJECT,

@@ -3,6 +3,7 @@ package dev.muster.cli.doctor;
 
 import dev.muster.config.FileProblem;
 import dev.muster.tls.CertificateExpiry;
+import dev.muster.tls.CertificateNames;
 import dev.muster.tls.PemFile;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
@@ -22,13 +23,13 @@ final class CertificateCheck implements Check {
             "copy the certificate, its key and ca.pem again from the folder in which 'muster tls' has created them";
 
     private final TlsFiles files;
-    private final boolean isNode;
+    private final Optional<String> node;
     private final Clock clock;
 
-    /** {@code isNode} is false for the certificates of a client. */
-    CertificateCheck(TlsFiles files, boolean isNode, Clock clock) {
+    /** {@code node} is the node that uses the certificates; empty for those of a client. */
+    CertificateCheck(TlsFiles files, Optional<String> node, Clock clock) {
         this.files = files;
-        this.isNode = isNode;
+        this.node = node;
         this.clock = clock;
     }
 
@@ -47,21 +48,25 @@ final class CertificateCheck implements Check {
             List<X509Certificate> chain = PemFile.readCertificates(file);
             PemFile.readKey(files.key().orElseThrow(), chain.get(0));
             Optional<Finding> own = expiry("in " + file, chain, Comparator.naturalOrder(), "");
-            if (own.isEmpty()) {
-                checkTrust();
-            }
-            return own.stream().toList();
+            return (own.isPresent() ? own : checkTrust(file)).stream().toList();
         } catch (IOException e) {
             return List.of(Finding.problem(SUBJECT, FileProblem.text(e), COPY));
         }
     }
 
-    private void checkTrust() throws IOException {
-        if (isNode) {
-            TlsCredentials.loadNode(files);
-        } else {
+    private Optional<Finding> checkTrust(Path file) throws IOException {
+        if (node.isEmpty()) {
             TlsCredentials.load(files);
+            return Optional.empty();
         }
+        List<String> owners =
+                CertificateNames.nodes(TlsCredentials.loadNode(files).chain().get(0));
+        return owners.contains(node.get())
+                ? Optional.empty()
+                : Optional.of(Finding.problem(
+                        SUBJECT,
+                        file + " is the certificate of node " + String.join(", ", owners) + ", not of " + node.get(),
+                        COPY));
     }
 
     /**

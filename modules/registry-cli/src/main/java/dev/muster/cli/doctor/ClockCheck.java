@@ -45,7 +45,7 @@ final class ClockCheck implements Check {
         try {
             theirs = Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(source.date(address)));
         } catch (IOException | DateTimeException e) {
-            return List.of(Finding.note(
+            return List.of(Finding.warning(
                     "clock",
                     "the clock of " + node + " is unknown, because its HTTP port " + address.plus(2)
                             + " does not answer",

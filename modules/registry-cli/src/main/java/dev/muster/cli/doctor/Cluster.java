@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.doctor;
 
-import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.BackupReports;
 import dev.muster.cli.output.NodeRow;
 import dev.muster.client.NodeStatus;
 import dev.muster.tls.TlsFiles;
@@ -16,12 +16,11 @@ import java.util.Optional;
  * @param backups the registered backups
  * @param tls the certificates of the caller; empty for plaintext
  */
-public record Cluster(List<NodeRow> nodes, List<Finding> findings, List<BackupReport> backups, Optional<TlsFiles> tls) {
+public record Cluster(List<NodeRow> nodes, List<Finding> findings, BackupReports backups, Optional<TlsFiles> tls) {
     /** Copies the lists. */
     public Cluster {
         nodes = List.copyOf(nodes);
         findings = List.copyOf(findings);
-        backups = List.copyOf(backups);
     }
 
     /** Returns the status of all nodes that have answered. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.doctor;
 
+import dev.muster.cli.output.NodeProblem;
 import dev.muster.cli.output.NodeRow;
 import dev.muster.config.HostPort;
 import dev.muster.tls.TlsFiles;
@@ -46,13 +47,18 @@ public final class Doctor {
      * @param node the settings of the node on this host; empty if there is none
      * @param process the folder of its process in {@code /proc}; empty if it does not run
      */
-    public List<Finding> examine(Optional<NodeSettings> node, Optional<Path> process, Cluster cluster) {
+    public List<Finding> examine(
+            Installation installation, Optional<NodeSettings> node, Optional<Path> process, Cluster cluster) {
         List<Check.Named> checks = new ArrayList<>();
-        node.ifPresent(settings -> addNode(checks, settings, process));
+        node.ifPresent(settings -> {
+            add(checks, "configuration", new ConfigurationCheck(installation, process));
+            addNode(checks, settings, process);
+        });
+        add(checks, "keeper", new KeeperCheck(installation.keeper()));
         cluster.tls()
                 .filter(files ->
                         node.flatMap(NodeSettings::tls).filter(files::equals).isEmpty())
-                .ifPresent(files -> addTls(checks, files, false));
+                .ifPresent(files -> addTls(checks, files, Optional.empty()));
         add(
                 checks,
                 "limits",
@@ -61,7 +67,16 @@ public final class Doctor {
                         process.isPresent() ? "the node" : "a process that is started here",
                         surroundings.groups()));
         hosts(node, cluster).forEach(host -> add(checks, "names", new NameCheck(host, surroundings.resolver())));
-        cluster.nodes().forEach(row -> addPeer(checks, row, node));
+        cluster.nodes().forEach(row -> addPeer(checks, row, node, process.isPresent()));
+        if (!node.map(NodeSettings::http).orElse(true)) {
+            add(
+                    checks,
+                    "clock",
+                    () -> List.of(Finding.note(
+                            "clock",
+                            "the clocks were not compared, because `http` is off",
+                            "compare the output of 'date' on all hosts")));
+        }
         add(checks, "versions", new VersionCheck(cluster.statuses()));
         if (!cluster.statuses().isEmpty()) {
             add(checks, "backup", new BackupCheck(cluster.backups()));
@@ -71,26 +86,48 @@ public final class Doctor {
     }
 
     private void addNode(List<Check.Named> checks, NodeSettings node, Optional<Path> process) {
+        add(checks, "standby", new ReplacedCheck(node.data()));
         add(checks, "disk", new DiskSpaceCheck(node.data(), node.diskReserve(), surroundings.space()));
         add(checks, "disk", new DiskLatencyCheck(node.data(), surroundings.nanoTime()));
         add(checks, "data", () -> new FolderCheck(node.data(), user(process)).run());
         node.listen()
                 .ifPresent(own -> add(checks, "names", new LoopbackCheck(own, node.peers(), surroundings.resolver())));
-        node.tls().ifPresent(files -> addTls(checks, files, true));
+        node.tls().ifPresent(files -> addTls(checks, files, Optional.of(node.node())));
     }
 
-    private void addTls(List<Check.Named> checks, TlsFiles files, boolean isNode) {
-        add(checks, "certificates", new CertificateCheck(files, isNode, surroundings.clock()));
+    private void addTls(List<Check.Named> checks, TlsFiles files, Optional<String> node) {
+        add(checks, "certificates", new CertificateCheck(files, node, surroundings.clock()));
         files.key().ifPresent(key -> add(checks, "tls", new KeyAccessCheck(key)));
     }
 
-    private void addPeer(List<Check.Named> checks, NodeRow row, Optional<NodeSettings> node) {
+    private void addPeer(List<Check.Named> checks, NodeRow row, Optional<NodeSettings> node, boolean runs) {
         HostPort address = HostPort.parse(row.answer().endpoint());
+        if (row.answer().answer().isEmpty() && node.flatMap(NodeSettings::own).equals(Optional.of(address))) {
+            add(
+                    checks,
+                    "ports",
+                    () -> List.of(ownNodeIsSilent(node.orElseThrow().node(), row, runs)));
+            return;
+        }
         add(checks, "ports", new PortsCheck(row, node.isPresent(), surroundings.dialer()));
         // A node that does not answer is one finding, not two.
         if (row.answer().answer().isPresent() && node.map(NodeSettings::http).orElse(true)) {
             add(checks, "clock", new ClockCheck(row.name(), address, surroundings.dates(), surroundings.clock()));
         }
+    }
+
+    /** No network is between the doctor and this node. */
+    private static Finding ownNodeIsSilent(String name, NodeRow row, boolean runs) {
+        return runs
+                ? Finding.problem(
+                        name,
+                        "the node " + name + " on this host runs, but gives no answer: " + NodeProblem.of(row.answer()),
+                        "read its log; a node that starts waits for its peers")
+                : Finding.problem(
+                        name,
+                        "the node " + name + " on this host does not listen at "
+                                + row.answer().endpoint(),
+                        "correct the other findings and start it; its log says why it has ended or waits");
     }
 
     private static Set<String> hosts(Optional<NodeSettings> node, Cluster cluster) {

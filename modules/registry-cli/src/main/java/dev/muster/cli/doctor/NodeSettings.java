@@ -61,17 +61,18 @@ public record NodeSettings(
         Settings settings = Settings.ofNodeWith(file, variables);
         Optional<String> node = settings.optional(SettingKeys.NODE);
         Optional<Path> data = settings.optional(SettingKeys.DATA);
-        if (node.isEmpty() || data.isEmpty()) {
+        if (node.isEmpty() && data.isEmpty()) {
             return Optional.empty();
         }
+        String name = settings.get(SettingKeys.NODE);
         List<Member> peers = settings.optional(SettingKeys.PEERS).orElse(List.of());
         Optional<HostPort> own = peers.stream()
-                .filter(peer -> peer.name().equals(node.get()))
+                .filter(peer -> peer.name().equals(name))
                 .map(Member::client)
                 .findFirst();
         NodeSettings read = new NodeSettings(
-                node.get(),
-                data.get(),
+                name,
+                settings.get(SettingKeys.DATA),
                 peers.stream().map(Member::client).toList(),
                 own,
                 settings.optional(SettingKeys.LISTEN).or(() -> own),

@@ -65,17 +65,19 @@ final class PortsCheck implements Check {
                             + ", although its Raft port answers",
                     "open port " + client.port() + FIREWALL));
         }
-        if (!raftOpen && needsRaft) {
+        // A node that waits for its peers gives no answer, and has not opened its Raft port yet.
+        if (answers) {
             return List.of(Finding.problem(
                     name,
                     "this host cannot reach the Raft port " + raft + " of " + name
                             + ", although its client port answers",
                     "open port " + raft.port() + FIREWALL));
         }
-        return List.of(Finding.problem(
-                name,
-                node.label() + " accepts connections but gives no answer: " + NodeProblem.of(node.answer()),
-                "compare the certificates of this command with those of the node, and read the log of the node"));
+        return List.of(
+                Finding.problem(
+                        name,
+                        node.label() + " accepts connections but gives no answer: " + NodeProblem.of(node.answer()),
+                        "read the log of the node, which may be starting, and compare the certificates of this command with its own"));
     }
 
     private boolean isOpen(HostPort address) throws UnknownHostException {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -215,6 +216,26 @@ public final class KeeperCommand {
         request.addProperty("do", verb);
         Optional.ofNullable(unit).ifPresent(name -> request.addProperty("unit", name));
         return request;
+    }
+
+    /**
+     * Returns what {@code ps} shows for the keeper with this data folder; empty if no keeper has ever used the folder.
+     *
+     * @throws IOException if the keeper does not answer
+     */
+    public static Optional<JsonObject> state(Path data) throws IOException {
+        try (Stream<Path> files = Files.isDirectory(data) ? Files.list(data) : Stream.empty()) {
+            if (files.allMatch(file -> file.endsWith("lost+found"))) {
+                return Optional.empty();
+            }
+            JsonObject request = new JsonObject();
+            request.addProperty("do", "ps");
+            return Optional.of(new KeeperSocket(data).send(request));
+        } catch (CliException e) {
+            throw new IOException(e.getMessage(), e);
+        } catch (IOException e) {
+            throw new IOException(FileProblem.text(e), e);
+        }
     }
 
     /** Returns the data folder of the keeper if no option names another one. */

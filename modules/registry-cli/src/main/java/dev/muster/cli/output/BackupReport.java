@@ -4,7 +4,7 @@ package dev.muster.cli.output;
 import com.google.gson.JsonObject;
 
 /** What the registry knows about a folder with backups. */
-public sealed interface BackupReport permits BackupLag, RegularBackup {
+public sealed interface BackupReport permits BackupLag, EndedFollower, RegularBackup {
     /** Returns the host of the folder. */
     String host();
 

@@ -36,12 +36,17 @@ public final class StatusView {
 
     /** Returns the status of all nodes and backups, and the problems of the cluster. */
     public static JsonObject document(
-            List<NodeRow> nodes, List<String> problems, List<BackupReport> backups, OptionalInt failuresTolerated) {
+            List<NodeRow> nodes, List<String> problems, BackupReports backups, OptionalInt failuresTolerated) {
         JsonFields fields = new JsonFields()
                 .flag("healthy", problems.isEmpty())
                 .texts("problems", problems)
                 .array("nodes", nodes.stream().map(StatusView::json).toList())
-                .array("backups", backups.stream().map(BackupReport::json).toList());
+                .array(
+                        "backups",
+                        backups.known().stream().map(BackupReport::json).toList());
+        if (!backups.failure().isEmpty()) {
+            fields.text("backupsUnknown", backups.failure());
+        }
         failuresTolerated.ifPresent(count -> fields.number("failuresTolerated", count));
         return fields.toObject();
     }

@@ -54,7 +54,8 @@ public final class UnitView {
                 .toList();
     }
 
-    static String text(JsonObject object, String name) {
+    /** Returns a field as text; empty if it is missing. */
+    public static String text(JsonObject object, String name) {
         JsonElement value = object.get(name);
         return value == null || value.isJsonNull() ? "" : value.getAsString();
     }

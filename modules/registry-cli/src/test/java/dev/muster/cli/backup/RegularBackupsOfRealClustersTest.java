@@ -14,12 +14,15 @@ import dev.muster.client.AccessRole;
 import dev.muster.client.AccessRule;
 import dev.muster.client.Permission;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -65,6 +68,24 @@ final class RegularBackupsOfRealClustersTest {
         saveOne(shell, operator);
 
         assertThat(new BackupArchive(folder).read().of(epochId)).hasSize(1);
+    }
+
+    @Test
+    void registryRemembersAFollowerThatHasEnded() throws IOException {
+        Shell follower = first.shell();
+        CompletableFuture<Run> running = follower.start("backup", "follow", folder.toString());
+        await().until(() -> follower.data.toString().lines().count() > 2);
+        follower.stop.request();
+        assertThat(running.join().exitCode()).isZero();
+
+        assertThat(first.shell().run("status").talk()).contains(folder + ": 'muster backup follow' has ended");
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(Files.getPosixFilePermissions(file))
+                        .as("%s", file)
+                        .doesNotContain(PosixFilePermission.OTHERS_READ);
+            }
+        }
     }
 
     /** Runs regular backups until the first round has registered its backup. */

@@ -137,7 +137,8 @@ final class StatusCommandTest {
                     },
                 """);
         shell.muster.refusal = FakeMuster.refused(MusterException.Reason.UNAVAILABLE, "gone");
-        assertThat(shell.run("status").talk()).isEmpty();
+        assertThat(shell.run("status").talk()).isEqualTo("the state of the backups is unknown: gone\n");
+        assertThat(shell.run("status", "-w", "json").data()).contains("\"backupsUnknown\": \"gone\"");
     }
 
     @Test
@@ -242,6 +243,38 @@ final class StatusCommandTest {
                         "warning: backup in vault:/b: 'muster backup run' has ended (start it, or forget the folder"
                                 + " with 'muster services deregister --namespace muster backup/b-last'); last good one 1 h ago\n");
         assertThat(shell.run("status", "-w", "json").data()).contains("\"stale\": true");
+    }
+
+    @Test
+    void followerThatHasEndedIsAWarning() {
+        threeNodes();
+        Map<String, String> folder = Map.of("host", "vault", "folder", "/b", "revision", "812");
+        ServiceInstance last = ServiceInstance.of(InstanceKey.of("muster", "backup", "b-last"))
+                .metadata(folder)
+                .status(InstanceStatus.DOWN);
+
+        listBackups(ServiceInstance.of(InstanceKey.of("muster", "backup", "b")).metadata(folder), last);
+        assertThat(shell.run("status").talk()).isEqualTo("backup in vault:/b: revision 812 is durable, 0 behind\n");
+
+        listBackups(last);
+        assertThat(shell.run("status").talk())
+                .startsWith("warning: backup in vault:/b: 'muster backup follow' has ended");
+    }
+
+    @Test
+    void silentEndpointThatIsNoMemberIsNoProblem() {
+        shell.muster.cluster.status.add(FakeCluster.telling("a", 7440, "", List.of(), List.of()));
+        shell.muster.cluster.status.add(FakeCluster.telling("b", 7450, "", List.of(), List.of()));
+        shell.muster.cluster.status.add(FakeCluster.telling("c", 7460, "", List.of(), List.of()));
+        shell.muster.cluster.status.add(FakeCluster.down(7470));
+
+        Run run = shell.run("status");
+        assertThat(run.talk()).contains("are no members of the cluster: 127.0.0.1:7470");
+        assertThat(run.exitCode()).isZero();
+        assertThat(shell.run("upgrade", "plan").exitCode()).isZero();
+
+        shell.muster.cluster.status.set(2, FakeCluster.down(7460));
+        assertThat(shell.run("status").exitCode()).isEqualTo(5);
     }
 
     private static ServiceInstance regularBackup(String id, String interval, Duration age) {

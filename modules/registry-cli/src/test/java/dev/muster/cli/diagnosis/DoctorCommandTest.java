@@ -27,7 +27,7 @@ final class DoctorCommandTest {
                 .contains(
                         "problem: a does not serve: it has not heard the leader; read the log of the node; it serves as"
                                 + " soon as it hears a leader and has caught up",
-                        "note: members that are not among the endpoints were not examined: b, c; add them to `peers`, or"
+                        "warning: members that are not among the endpoints were not examined: b, c; add them to `peers`, or"
                                 + " name them with --endpoints")
                 .noneMatch(line -> line.contains("data folder") || line.contains("Raft"));
         assertThat(run.exitCode()).isEqualTo(5);
@@ -60,6 +60,26 @@ final class DoctorCommandTest {
                       "severity": "problem",
                       "subject": "127.0.0.1:1",
                 """);
+    }
+
+    @Test
+    void hostForServicesIsCheckedWithTheVariablesOfItsKeeper(@TempDir Path folder) throws IOException {
+        Files.writeString(folder.resolve("environment"), """
+                # MUSTER_ENDPOINTS=former:1
+                MUSTER_ENDPOINTS="127.0.0.1:1,127.0.0.1:2"
+                MUSTER_CACERT=%s/ca.pem
+                """.formatted(folder));
+        shell.environment.put("MUSTER_CONFIG", folder.resolve("muster.yaml").toString());
+        shell.environment.put("MUSTER_KEEPER_DATA", folder.toString());
+        shell.muster.cluster.status.add(FakeCluster.down(1));
+
+        assertThat(shell.run("doctor").data())
+                .contains("ca.pem: there is no such file", "the keeper of this host could not be asked");
+        assertThat(shell.muster.settings).isNotNull();
+        assertThat(shell.muster.settings.endpoints().addresses()).containsExactly("127.0.0.1:1", "127.0.0.1:2");
+
+        shell.run("doctor", "--endpoints", "127.0.0.1:1");
+        assertThat(shell.muster.settings.endpoints().addresses()).containsExactly("127.0.0.1:1");
     }
 
     @Test

@@ -3,13 +3,16 @@ package dev.muster.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import dev.muster.cli.output.BackupLag;
+import dev.muster.cli.output.NodeRow;
 import dev.muster.cli.output.RegularBackup;
 import dev.muster.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -180,6 +183,69 @@ final class DoctorTest {
         finds("note: the backup in delta:/backups: 1 backup of another cluster or epoch", "restore one");
         host.backups.clear();
         finds("note: no backup is registered", "'muster backup schedule'");
+    }
+
+    @Test
+    void checksThatCannotRunAreWarnings() {
+        host.backupsFailure = "no permission";
+        finds("warning: the state of the backups is unknown: no permission", "those of the keeper");
+        host.backupsFailure = "";
+        host.keeper = () -> {
+            throw new IOException("connection refused");
+        };
+        finds("warning: the keeper of this host could not be asked: connection refused", "start the keeper");
+        Check clock = new ClockCheck("n2", new HostPort("beta", 7440), node -> "", Clock.systemUTC());
+        assertThat(Examination.run(List.of(new Check.Named("clock", clock)), Duration.ofSeconds(30)))
+                .singleElement()
+                .matches(Finding::isSerious);
+    }
+
+    @Test
+    void configurationThatTheNextStartWouldRefuse() throws IOException {
+        host.settings.put("stanby", "delta:7440");
+        finds("problem: the node cannot start with its configuration: stanby: unknown", "muster.yaml");
+        host.settings.remove("stanby");
+        host.settings.put("election.timeout", "5");
+        finds("problem: the node cannot start with its configuration: election.timeout: 5 (expected", "muster.yaml");
+        host.settings.remove("election.timeout");
+        host.settings.put("tls.mode", "prefer");
+        finds("listen: alpha:7440 (expected: a loopback address, tls.mode=require, or insecure=true", "muster.yaml");
+        host.startedWith("--insecure");
+        assertThat(host.examine()).isEmpty();
+
+        host.settings.put("tls.cert", host.tls.resolve("n2.pem").toString());
+        host.settings.put("tls.key", host.tls.resolve("n2-key.pem").toString());
+        finds("n2.pem is the certificate of node n2, not of n1", "copy the certificate");
+    }
+
+    @Test
+    void nodesThatStartOrHaveEndedAreNotBlamedOnFirewalls() throws IOException {
+        NodeRow second = host.nodes.set(1, HealthyHost.silent("n2", "beta"));
+        host.blocked.add(new HostPort("beta", 7441));
+        finds("n2 at beta:7440 accepts connections but gives no answer", "may be starting");
+        host.nodes.set(1, second);
+        host.blocked.clear();
+
+        host.nodes.set(0, HealthyHost.silent("n1", "alpha"));
+        host.blocked.add(new HostPort("alpha", 7441));
+        finds("problem: the node n1 on this host runs, but gives no answer", "waits for its peers");
+
+        host.runs = false;
+        Files.writeString(host.data.resolve("replaced"), "the standby site has taken over\n");
+        host.keeper = () -> Optional.of(JsonParser.parseString("""
+                {"registry": "no node of the registry serves; set --endpoints", "units": [
+                  {"unit": "registry-node", "wanted": true, "phase": "gave-up", "note": "exit 77"},
+                  {"unit": "stopped", "wanted": false, "phase": "down", "note": "exit 1"},
+                  {"unit": "orders-1", "wanted": true, "phase": "ready", "note": ""}]}
+                """).getAsJsonObject());
+        assertThat(host.examine())
+                .filteredOn(line -> !line.contains("started here"))
+                .map(line -> line.substring(0, line.indexOf(';')))
+                .containsExactly(
+                        "problem: the node of this host never serves again with its data: the standby site has taken over",
+                        "problem: the keeper of this host reports: no node of the registry serves",
+                        "problem: the node n1 on this host does not listen at alpha:7440",
+                        "warning: the unit registry-node of the keeper is in the phase gave-up: exit 77");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.muster.cli.doctor;
 
 import dev.muster.cli.output.BackupLag;
 import dev.muster.cli.output.BackupReport;
+import dev.muster.cli.output.BackupReports;
 import dev.muster.cli.output.NodeRow;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
@@ -55,6 +56,9 @@ final class HealthyHost {
     Duration disk = Duration.ofMillis(1);
     Instant now = Instant.now();
     Instant othersNow = now;
+    String backupsFailure = "";
+    boolean runs = true;
+    Installation.Keeper keeper = Optional::empty;
     private long nanos;
 
     HealthyHost(Path folder) throws IOException {
@@ -65,6 +69,7 @@ final class HealthyHost {
         groups = Files.createDirectories(folder.resolve("cgroup/muster.slice")).getParent();
         tls = folder.resolve("tls");
         limits(65_536, 30_000);
+        startedWith();
         Files.writeString(process.resolve("cgroup"), "0::/muster.slice\n");
         Files.writeString(groups.resolve("muster.slice/pids.max"), "max\n");
         Files.writeString(groups.resolve("muster.slice/pids.current"), "120\n");
@@ -85,6 +90,12 @@ final class HealthyHost {
         nodes.add(answering("n2", "beta", "0.3.0"));
         nodes.add(answering("n3", "gamma", "0.3.0"));
         backups.add(new BackupLag("delta", "/backups", 17, 0, false));
+    }
+
+    void startedWith(String... flags) throws IOException {
+        String command = "java -Xmx1g dev.muster.server.Main --config elsewhere.yaml " + String.join(" ", flags);
+        Files.writeString(process.resolve("cmdline"), command.strip().replace(' ', '\0') + '\0');
+        Files.writeString(process.resolve("environ"), "HOME=/var/lib/muster\0");
     }
 
     void limits(long files, long tasks) throws IOException {
@@ -152,9 +163,14 @@ final class HealthyHost {
         Optional<NodeSettings> node = node();
         return new Doctor(surroundings(), Duration.ofSeconds(30))
                         .examine(
+                                new Installation(data.resolveSibling("muster.yaml"), Map.of(), keeper),
                                 node,
-                                Optional.of(process),
-                                new Cluster(nodes, List.of(), backups, node.flatMap(NodeSettings::tls)))
+                                Optional.of(process).filter(folder -> runs),
+                                new Cluster(
+                                        nodes,
+                                        List.of(),
+                                        new BackupReports(backups, backupsFailure),
+                                        node.flatMap(NodeSettings::tls)))
                         .stream()
                         .map(Finding::sentence)
                         .toList();

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.backup;
+
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.Deadline;
+import dev.muster.client.Change;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.ServiceInstance;
+import java.time.Duration;
+
+/**
+ * Registers the instance of a followed backup that outlasts its process, so that the registry notices the end of the process.
+ * Not thread-safe.
+ */
+final class LastingEntry {
+    private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
+
+    private final Context context;
+    private final MusterClient client;
+    private final ServiceInstance instance;
+    private Deadline nextAttempt;
+    private boolean written;
+
+    LastingEntry(Context context, MusterClient client, ServiceInstance instance) {
+        this.context = context;
+        this.client = client;
+        this.instance = instance;
+        this.nextAttempt = context.deadline(Duration.ZERO);
+    }
+
+    /** Registers the instance unless that is done, or has just failed. Blocks until the cluster answers. */
+    void write() {
+        if (written || !nextAttempt.isExpired()) {
+            return;
+        }
+        nextAttempt = context.deadline(RETRY_INTERVAL);
+        try {
+            client.writeDirect(Change.register(instance));
+            written = true;
+        } catch (MusterException e) {
+            context.output()
+                    .talk("warning: the folder is not registered yet, so nothing would report the end of this process: "
+                            + e.detail());
+        }
+    }
+}

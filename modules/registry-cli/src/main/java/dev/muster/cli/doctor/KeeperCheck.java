@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.doctor;
+
+import com.google.gson.JsonObject;
+import dev.muster.cli.output.UnitView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reports what the keeper of this host knows: units that do not run or are not listed, and a registry that it cannot reach. */
+final class KeeperCheck implements Check {
+    private static final String SUBJECT = "keeper";
+
+    private final Installation.Keeper keeper;
+
+    KeeperCheck(Installation.Keeper keeper) {
+        this.keeper = keeper;
+    }
+
+    @Override
+    public List<Finding> run() {
+        Optional<JsonObject> state;
+        try {
+            state = keeper.state();
+        } catch (IOException e) {
+            return List.of(Finding.warning(
+                    SUBJECT,
+                    "the keeper of this host could not be asked: " + e.getMessage(),
+                    "run this as root, and start the keeper if it does not run"));
+        }
+        return state.map(KeeperCheck::findings).orElse(List.of());
+    }
+
+    private static List<Finding> findings(JsonObject state) {
+        List<Finding> findings = new ArrayList<>();
+        String registry = UnitView.registry(state);
+        if (!registry.isEmpty()) {
+            findings.add(Finding.ofMessage(
+                    Severity.PROBLEM,
+                    SUBJECT,
+                    "the keeper of this host reports: " + registry,
+                    "see 'muster keeper ps'"));
+        }
+        for (JsonObject unit : UnitView.units(state)) {
+            String name = UnitView.text(unit, "unit");
+            String note = UnitView.text(unit, "note");
+            if (!note.isEmpty() && !UnitView.text(unit, "wanted").equals("false")) {
+                findings.add(Finding.warning(
+                        SUBJECT,
+                        "the unit " + name + " of the keeper is in the phase " + UnitView.text(unit, "phase") + ": "
+                                + note,
+                        "see 'muster keeper ps' and 'muster keeper logs " + name + "'"));
+            }
+        }
+        return findings;
+    }
+}

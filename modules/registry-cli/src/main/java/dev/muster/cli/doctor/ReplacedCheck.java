@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.doctor;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Finds the mark with which a node remembers that a standby site has taken over. */
+final class ReplacedCheck implements Check {
+    private final Path data;
+
+    ReplacedCheck(Path data) {
+        this.data = data;
+    }
+
+    @Override
+    public List<Finding> run() throws IOException {
+        Path mark = data.resolve("replaced");
+        // FolderCheck reports a folder that cannot be read.
+        if (!Files.exists(mark)) {
+            return List.of();
+        }
+        return List.of(Finding.problem(
+                "standby",
+                "the node of this host never serves again with its data: "
+                        + new String(Files.readAllBytes(mark), StandardCharsets.UTF_8).strip(),
+                "follow \"The first site returns\" in OPERATING.md"));
+    }
+}
