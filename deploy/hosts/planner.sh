@@ -72,11 +72,10 @@ collect_facts() {
     "seconds $start" | record request -
 }
 
-# Writes the plan for the facts to $work/plan. Without a JDK on this machine, the planner runs on a host.
+# Writes the plan for the facts to $work/plan. If this machine cannot run the planner, as without a JDK, a host does.
 make_plan() {
   local host main=dev.muster.cli.hosts.PlannerMain jars=("$distribution"/lib/registry-cli-[0-9]*.jar)
   if "$distribution/bin/muster" java "${jars[0]}" "$main" <"$work/facts" >"$work/plan" 2>"$work/plan.err"; then return; fi
-  grep -q 'no JDK' "$work/plan.err" || fail "the planner failed: $(<"$work/plan.err")"
   for host in "${hosts[@]}"; do
     if grep -qxF "survey $host answered" "$work/facts"; then
       if on "$host" run_planner "$main" >"$work/plan" 2>"$work/$host.err" < <(tar -c -C "$work" facts \
@@ -93,12 +92,14 @@ follow_plan() {
   collect_facts
   while :; do
     make_plan
-    mapfile -t lines <"$work/plan"
+    # A JVM prints its warnings to the same stream, and so may the login shell of a host.
+    mapfile -t lines < <(grep -a $'^step_[a-z_]*\t' "$work/plan")
+    ((${#lines[@]} > 0)) || fail "the planner has printed no steps: $(cat -- "$work/plan" "$work/plan.err")"
     for line in "${lines[@]}"; do
       IFS=$'\t' read -r -a fields <<<"$line"
       read -r -a targets <<<"${fields[1]#-}"
-      "step_${fields[0]}" "${fields[@]:2}"
+      "${fields[0]}" "${fields[@]:2}"
     done
-    if [[ ${fields[0]} != ask_* ]]; then return; fi
+    if [[ ${fields[0]} != step_ask_* ]]; then return; fi
   done
 }

@@ -244,7 +244,7 @@ step_admit_keepers() {
 
 step_change_members() {
   on "${targets[0]}" change_members "$@" < <(operator) ||
-    code=5 fail "the members are not changed; when the cause is removed, run this command again"
+    code=5 fail "the change of the members is not confirmed; when the cause is removed, run this command again"
 }
 
 step_await() { await_all await; }

@@ -282,8 +282,7 @@ final class HostFunctionsIT {
     void dataFolderThatCannotBeReadIsNotEmpty() throws Exception {
         assertThat(succeeds("survey")).doesNotContain("data ");
 
-        Files.delete(root.resolve("var/lib/muster"));
-        Files.createSymbolicLink(root.resolve("var/lib/muster"), root.resolve("disk-that-is-not-mounted"));
+        Script.write(root.resolve("bin/ls"), "#!/bin/sh\necho 'Input/output error' >&2\nexit 2\n");
 
         assertThat(succeeds("survey")).contains("data ");
     }

@@ -112,6 +112,7 @@ final class HostsStepsIT {
     @Test
     void planIsContinuedWithTheAnswersOfTheHosts() throws Exception {
         cluster("state none");
+        variables.put("MUSTER_JAVA_OPTS", "-Xlog:gc"); // Output that is no step.
 
         ends(0, "restart alpha beta gamma");
 

@@ -29,12 +29,13 @@ record Step(Action action, List<String> hosts, List<String> arguments) {
     }
 
     /**
-     * Returns the form for the script: the action, the hosts or "-", and each argument, with tabs between them. A vertical
+     * Returns the form for the script: its function, the hosts or "-", and each argument, with tabs between them. A vertical
      * tab stands for a line feed. The script reads this as data, because arguments contain text from hosts.
      */
     String line() {
         return Stream.concat(
-                        Stream.of(word(action), hosts.isEmpty() ? "-" : String.join(" ", hosts)), arguments.stream())
+                        Stream.of("step_" + word(action), hosts.isEmpty() ? "-" : String.join(" ", hosts)),
+                        arguments.stream())
                 .map(field -> field.replaceAll("[\\p{Cntrl}&&[^\\n]]", " ").replace('\n', '\013'))
                 .collect(Collectors.joining("\t"));
     }

@@ -56,7 +56,7 @@ final class ScriptFormatTest {
     @Test
     void textOfAHostCannotBecomeAStep() {
         assertThat(new Step(Action.SAY, List.of(), List.of("a\nstop\talpha")).line())
-                .isEqualTo("say\t-\ta\013stop alpha");
+                .isEqualTo("step_say\t-\ta\013stop alpha");
     }
 
     @Test

@@ -92,8 +92,7 @@ final class UpTest {
     void hostOfAnotherClusterIsRefusedAlthoughItsNodeHasTheNameOfAMember() {
         Site site = Site.plaintext();
         site.succeeds("up delta epsilon zeta --insecure");
-        site.host("alpha").claim("member n2=10.0.0.2:7440 beta");
-        site.host("alpha").peers = List.of(THREE.get(0), THREE.get(2));
+        site.host("alpha").peers = List.of(THREE.get(0), "n2=10.0.0.2:7440 beta", THREE.get(2));
 
         for (String command : List.of("up", "restart", "restart --at-once")) {
             assertThat(site.refuses(command + " alpha epsilon gamma"))
