@@ -97,9 +97,10 @@ final class LauncherIT {
     }
 
     @Test
-    void lockRefusesAnArgumentThatJavaWouldChange() throws Exception {
+    void lockInAnArgumentFileRefusesAnArgumentThatJavaWouldChange() throws Exception {
         Map<String, String> real = Map.of("JAVA_HOME", System.getProperty("java.home"));
-        String latin1 = "\"$0\" lock job --endpoints 127.0.0.1:1 -- printf $'caf\\xe9'";
+        Files.writeString(folder.resolve("words"), "lock job");
+        String latin1 = "\"$0\" @words --endpoints 127.0.0.1:1 -- printf $'caf\\xe9'";
 
         var result = Script.run(folder, real, "bash", "-c", latin1, LAUNCHER.toString());
 

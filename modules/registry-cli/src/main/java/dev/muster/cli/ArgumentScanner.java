@@ -42,8 +42,9 @@ final class ArgumentScanner {
         if (helpCommand) {
             scanned.add("--help");
         }
-        if (command.getCommand() instanceof LockCommand) {
+        if (command.getCommand() instanceof LockCommand lock) {
             scanLock(command);
+            lock.typedWords(arguments.typedRest());
         } else {
             scanRest();
         }

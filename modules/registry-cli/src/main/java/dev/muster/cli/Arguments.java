@@ -66,6 +66,11 @@ final class Arguments {
         return Stream.concat(fromFiles.stream(), typed.stream()).toList();
     }
 
+    /** Returns how many arguments at the end of {@link #rest} are not from a file. */
+    int typedRest() {
+        return typed.size();
+    }
+
     private void expand(Path file) {
         if (files.add(file.toAbsolutePath())) {
             List<String> words = wordsIn(file);

@@ -3,19 +3,20 @@ package dev.muster.cli;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
+import dev.muster.cli.context.Deadline;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.process.CommandGroup;
+import dev.muster.cli.job.HostJob;
+import dev.muster.cli.job.Starter;
+import dev.muster.cli.job.Supervisor;
+import dev.muster.cli.job.Supervisor.Outcome;
+import dev.muster.cli.output.Durations;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,18 +28,16 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "muster lock [OPTIONS] NAME -- COMMAND [ARGUMENT...]",
         description = {
             "Only one process in the cluster can hold the lock. The command finds the fencing token in MUSTER_FENCING_TOKEN: a "
-                    + "number that is higher than that of every earlier holder. SIGINT, SIGTERM and SIGHUP are passed on.",
+                    + "number that is higher than that of every earlier holder. The lock is held until the command and all "
+                    + "processes that it has started have ended. SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1 and SIGUSR2 are "
+                    + "passed on. Locks are global: --namespace does not separate them.",
             "Exits with the code of the command, with 8 if another process holds the lock, and with 9 if the lock was lost: the "
-                    + "command and everything it has started have then ended before another process could acquire the lock."
+                    + "command and everything it has started have then ended before another process could acquire the lock. "
+                    + "Processes of other users and in containers cannot be ended."
         })
 final class LockCommand implements Callable<Integer> {
-    /** The lock counts as lost after two thirds of the ttl. Half of the rest is for an orderly end of the command. */
-    private static final int PARTS_FOR_THE_END = 6;
-
-    /** How often in one ttl the deadline of the command is moved. */
-    private static final int DEADLINES = 12;
-
-    private static final int KILLED = 128 + 9;
+    /** The registry keeps a lock at most for this time after its process has ended. */
+    private static final Duration LONGEST_KEEPING = Duration.ofHours(1);
 
     private final Context context;
 
@@ -63,17 +62,45 @@ final class LockCommand implements Callable<Integer> {
                     "How long the registry keeps the lock after the last keep-alive of this process, 1s to 1h. Default: 15s")
     private Duration ttl = LockRequest.DEFAULT_TTL;
 
+    @Option(
+            names = "--at-least",
+            paramLabel = "DURATION",
+            defaultValue = "0s",
+            description =
+                    "The lock stays held for this time after the start of the command, up to 1h, also if the command "
+                            + "ends earlier. With it, a job that cron starts on several hosts runs on one. Default: 0s")
+    private Duration atLeast = Duration.ZERO;
+
+    private int typedWords;
+
     LockCommand(Context context) {
         this.context = context;
     }
 
+    /** Sets how many words at the end of the command were typed, and not read from a file. */
+    void typedWords(int count) {
+        typedWords = count;
+    }
+
     @Override
     public Integer call() {
-        CommandText.check(command);
+        if (atLeast.compareTo(LONGEST_KEEPING) > 0) {
+            throw new CliException(
+                    ExitCode.INVALID, "--at-least: " + Durations.human(atLeast) + " (expected: at most 1h)");
+        }
+        Starter starter = Starter.of(context.environment(), command, Math.min(typedWords, command.size()));
+        LocksCommand.warnAboutNamespace(context);
         return context.callWithClient(client -> {
-            try (MusterLock lock = acquire(client)) {
-                return run(lock);
-            }
+            MusterLock lock = acquire(client);
+            Deadline kept = context.deadline(atLeast);
+            // After an exception, closing the client releases the lock.
+            Outcome outcome = run(starter, lock);
+            release(lock, outcome == Outcome.LOST ? Duration.ZERO : kept.remaining(atLeast));
+            return switch (outcome) {
+                case FINISHED -> starter.exitCode();
+                case LOST -> ExitCode.LOCK_LOST.number();
+                case ABANDONED -> ExitCode.ERROR.number();
+            };
         });
     }
 
@@ -85,47 +112,28 @@ final class LockCommand implements Callable<Integer> {
         }
     }
 
-    private int run(MusterLock lock) {
-        CompletableFuture<Void> lost = new CompletableFuture<>();
-        CompletableFuture<CommandGroup> started = new CompletableFuture<>();
-        // Before the command starts, so that no signal ends only this process.
-        context.stop().passOn(signal -> {
-            var unusedSignal = started.thenAccept(group -> group.signal(signal));
-        });
-        try (CommandGroup group = CommandGroup.start(
-                command, environment(lock), lock.remainingTime().plus(timeForTheEnd()))) {
-            started.complete(group);
-            CompletableFuture<Integer> exitCode = group.exitCode();
-            var unused = lock.onLost(() -> lost.complete(null));
-            moveDeadline(group, lock, CompletableFuture.anyOf(exitCode, lost));
-            if (exitCode.isDone() && (lock.isHeld() || exitCode.join() != KILLED)) {
-                return exitCode.join();
-            }
-            group.signal("TERM");
-            context.output().talk("the lock " + name + " is lost; the command is ended");
-            group.ends(timeForTheEnd());
-            return ExitCode.LOCK_LOST.number();
+    private Outcome run(Starter starter, MusterLock lock) {
+        Supervisor supervisor = new Supervisor(lock, ttl, System::nanoTime, context.console()::talk);
+        try (HostJob job = new HostJob(starter, supervisor.limit())) {
+            // Before the command starts, so that no signal ends only this process.
+            context.stop().passOn(job::signal);
+            var unused = lock.onLost(job::wake);
+            job.start(lock.token());
+            return supervisor.supervise(job);
         }
     }
 
-    private static Map<String, String> environment(MusterLock lock) {
-        Map<String, String> environment = new HashMap<>(CommandText.localeOfCaller());
-        environment.put("MUSTER_FENCING_TOKEN", Long.toString(lock.token()));
-        return environment;
-    }
-
-    /** Keeps the deadline of the command shortly after the end of the lock, so that it also ends if this process is paused. */
-    private void moveDeadline(CommandGroup group, MusterLock lock, CompletableFuture<Object> done) {
-        long interval = ttl.dividedBy(DEADLINES).toNanos();
-        for (Duration held = lock.remainingTime(); !held.isZero() && !done.isDone(); held = lock.remainingTime()) {
-            group.killAfter(held.plus(timeForTheEnd()));
-            CompletableFuture<Object> next =
-                    new CompletableFuture<>().completeOnTimeout("", interval, TimeUnit.NANOSECONDS);
-            CompletableFuture.anyOf(done, next).join();
+    private void release(MusterLock lock, Duration after) {
+        if (after.isZero()) {
+            lock.close();
+            return;
         }
-    }
-
-    private Duration timeForTheEnd() {
-        return ttl.dividedBy(PARTS_FOR_THE_END);
+        try {
+            lock.keepFor(after);
+        } catch (MusterException e) {
+            // The exit code stays that of the command, whose work is done.
+            context.console()
+                    .talk("warning: the lock " + name + " may be free before the time of --at-least: " + e.detail());
+        }
     }
 }

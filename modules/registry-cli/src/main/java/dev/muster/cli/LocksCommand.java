@@ -7,6 +7,7 @@ import dev.muster.cli.output.LockView;
 import dev.muster.cli.output.Output;
 import dev.muster.client.LockHolder;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 
 /** {@code muster locks}: shows which processes hold locks. */
@@ -16,6 +17,17 @@ final class LocksCommand {
 
     LocksCommand(Context context) {
         this.context = context;
+    }
+
+    /** Warns a user who may expect that a namespace has locks of its own. */
+    static void warnAboutNamespace(Context context) {
+        String namespace = context.settings().namespace();
+        if (!Set.of("", "default", "locks").contains(namespace)) {
+            context.console()
+                    .talk(
+                            "warning: locks are global, and the namespace " + namespace
+                                    + " does not separate them; put it into the name of the lock, and leave out --namespace and MUSTER_NAMESPACE");
+        }
     }
 
     @Command(

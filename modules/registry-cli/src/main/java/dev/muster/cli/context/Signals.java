@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * them apart, and the compiler warns about each direct use. Stateless.
  */
 final class Signals {
-    private static final List<String> NAMES = List.of("HUP", "INT", "TERM");
+    private static final List<String> NAMES = List.of("HUP", "INT", "TERM", "USR1", "USR2");
 
     private Signals() {}
 

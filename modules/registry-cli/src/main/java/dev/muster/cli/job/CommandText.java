@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli;
+package dev.muster.cli.job;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 /** Keeps Java's decoding of text away from the command of {@code muster lock}. Stateless. */
 final class CommandText {
@@ -29,12 +28,6 @@ final class CommandText {
                                 + " put the command into a script");
             }
         }
-    }
-
-    /** Returns the caller's {@code LC_ALL}, which the launcher may have replaced. */
-    static Map<String, String> localeOfCaller() {
-        String locale = System.getProperty("muster.locale", "");
-        return locale.isEmpty() ? Map.of() : Map.of("LC_ALL", locale);
     }
 
     private static boolean wasGiven(String word) {

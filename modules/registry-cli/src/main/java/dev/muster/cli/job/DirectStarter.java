@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.job;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the command as a child of the JVM, which passes on only the three standard descriptors. Not thread-safe. */
+final class DirectStarter implements Starter {
+    private final List<String> command;
+    private @Nullable Process process;
+
+    DirectStarter(List<String> command) {
+        CommandText.check(command);
+        this.command = command;
+    }
+
+    @Override
+    public long wrapper() {
+        return ProcessHandle.current().pid();
+    }
+
+    @Override
+    public void start(List<String> prefix, List<String> guard, Consumer<String> signals, Runnable changed) {
+        ProcessBuilder builder = new ProcessBuilder(
+                        Stream.concat(prefix.stream(), command.stream()).toList())
+                .inheritIO();
+        restoreLocale(builder.environment());
+        process = Helpers.start(builder);
+        var unused = process.onExit().thenRun(changed);
+    }
+
+    /** The launcher may have set {@code LC_ALL} for the JVM. */
+    private static void restoreLocale(Map<String, String> environment) {
+        String ofCaller = System.getProperty("muster.locale");
+        if (ofCaller != null) {
+            environment.compute("LC_ALL", (name, value) -> ofCaller.isEmpty() ? null : ofCaller);
+        }
+    }
+
+    @Override
+    public OptionalLong first() {
+        return process == null ? OptionalLong.empty() : OptionalLong.of(process.pid());
+    }
+
+    @Override
+    public int exitCode() {
+        return Objects.requireNonNull(process).onExit().join().exitValue();
+    }
+
+    @Override
+    public void finished() {}
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.job;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A process that kills the job if this process is killed, or is paused beyond a deadline. Not thread-safe.
+ *
+ * <p>It is a shell script, so that it needs little memory and {@code killall java} does not reach it. Each line of its input has the
+ * seconds until the deadline, and the known members. At the deadline or at the end of its input, it finds the members as {@link
+ * Members} does. It stops each one at once, so that none starts a further process or orphans a child, and then kills all.
+ */
+final class Guard {
+    private static final String SCRIPT = """
+            trap '' HUP INT PIPE QUIT TERM TSTP USR1 USR2
+            exec 2>/dev/null
+            LC_ALL=C variable=$1 mark=$2 seconds=$3 known= found=' '
+            while ((BASH_VERSINFO[0] > 3)) || seconds=${seconds%.*}; read -r -t "$seconds" seconds members; do
+              known=$members
+            done
+            exec <&-
+            take() { kill -s STOP "$1"; found+="$1 " more=yes; }
+            if [[ -e /proc/self/limits ]]; then
+              more=yes
+              for ((round = 0; round < 100 && ${#more} > 0; round++)); do
+                more= marked=$(grep -lsF "$mark" /proc/[0-9]*/limits; grep -lsz "^$variable=.*$mark" /proc/[0-9]*/environ)
+                for folder in /proc/[0-9]*; do
+                  id=${folder#/proc/} stat=
+                  [[ $found != *" $id "* ]] || continue
+                  read -r -d '' stat <"$folder/stat"
+                  set -- ${stat##*) }
+                  [[ $# -ge 20 && ($1 != Z || ${18} -gt 1) ]] || continue
+                  if [[ $marked == *"$folder/"* || " $known " == *" $id:${20} "* || $found == *" $2 "* ]]; then take "$id"; fi
+                done
+              done
+            else
+              for member in $known; do ! kill -s 0 "${member%:*}" || take "${member%:*}"; done
+            fi
+            [[ $found == ' ' ]] || { echo killed; kill -s KILL $found; }
+            """;
+
+    /** Keeps a line shorter than the buffer of a pipe. The guard finds further members itself. */
+    private static final int MEMBERS_IN_A_LINE = 200;
+
+    private static final Duration TIME_TO_KILL = Duration.ofSeconds(1);
+
+    private final Process process;
+
+    /** Starts a guard whose deadline is {@code limit} from now. */
+    Guard(Mark mark, Duration limit) {
+        process = Helpers.start(Helpers.inNewSession(command(mark, limit)));
+    }
+
+    /** Returns the command of a guard. Without input, it kills the job at once. */
+    static List<String> command(Mark mark, Duration limit) {
+        return Helpers.bash(SCRIPT, "guard", List.of(Mark.VARIABLE, mark.toString(), seconds(limit)));
+    }
+
+    /** At least a millisecond, because bash reads nothing with a timeout of 0. */
+    private static String seconds(Duration time) {
+        return BigDecimal.valueOf(Math.max(1, time.toMillis()), 3).toPlainString();
+    }
+
+    long id() {
+        return process.pid();
+    }
+
+    /** Moves the deadline to {@code limit} from now. Returns false if the guard does not listen any more. */
+    boolean killAfter(Duration limit, List<HostProcess> members) {
+        String line = members.stream()
+                .limit(MEMBERS_IN_A_LINE)
+                .map(member -> member.id() + ":" + member.started())
+                .collect(Collectors.joining(" ", seconds(limit) + " ", "\n"));
+        try {
+            process.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));
+            process.getOutputStream().flush();
+            return true;
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    /** Lets the guard kill the job now, and gives it a moment for that. */
+    void killNow() {
+        try {
+            process.getOutputStream().close();
+        } catch (IOException ended) {
+            // The input still has a line that the guard did not read.
+        }
+        Helpers.ends(process, TIME_TO_KILL);
+    }
+
+    /** Returns whether the guard has killed a process. */
+    boolean hasKilled() {
+        try {
+            return process.getInputStream().available() > 0;
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
+    /** Ends the guard, and leaves the job alone. */
+    void dismiss() {
+        process.toHandle().destroyForcibly();
+    }
+}

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.job;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * A job that consists of processes of this host. They stay in the process group and the session of the caller, so that they have its
+ * terminal. Only {@link #signal} and {@link #wake} are thread-safe.
+ */
+public final class HostJob implements Job, AutoCloseable {
+    /**
+     * Takes the mark, and then checks that the guard still listens. The guard stops listening before it searches for the mark. So a
+     * command that is late either does not begin or is found.
+     */
+    private static final String PREFIX = """
+            ulimit -S -x "$1" 2>/dev/null
+            if [[ -e /proc/self/fd ]]; then [[ -e /proc/$2/fd/0 ]]; else kill -s 0 "$2"; fi || exit 9
+            export MUSTER_LOCK_MARKS=${MUSTER_LOCK_MARKS:+$MUSTER_LOCK_MARKS }$1 MUSTER_FENCING_TOKEN=$3
+            shift 3
+            exec -- "$@"
+            """;
+
+    private final ProcessTable table = ProcessTable.ofThisHost();
+    private final Mark mark = Mark.random(new SecureRandom());
+    private final Semaphore changes = new Semaphore(0);
+    private final Starter starter;
+    private final Members members;
+    private final SignalRelay relay;
+
+    private Guard guard;
+    private List<HostProcess> running = List.of();
+    private OptionalLong first = OptionalLong.empty();
+    private boolean killing;
+
+    /** Prepares a job that is killed after {@code limit}, unless {@link #killAfter} moves that time. */
+    public HostJob(Starter starter, Duration limit) {
+        HostProcess self = table.find(ProcessHandle.current().pid()).orElseThrow();
+        this.starter = starter;
+        this.guard = new Guard(mark, limit);
+        this.members = new Members(table, mark, self.started());
+        this.relay = new SignalRelay(self.group());
+    }
+
+    /** Starts the command with this fencing token. */
+    public void start(long token) {
+        List<String> arguments = List.of(mark.toString(), Long.toString(guard.id()), Long.toString(token));
+        starter.start(
+                Helpers.bash(PREFIX, "muster", arguments),
+                Guard.command(mark, Duration.ZERO),
+                this::signal,
+                this::wake);
+    }
+
+    /** Passes on a signal that this process has received. */
+    public void signal(String name) {
+        relay.receive(name);
+        wake();
+    }
+
+    /** Ends the current or the next {@link #await}. */
+    public void wake() {
+        changes.release();
+    }
+
+    @Override
+    public boolean poll() {
+        if (first.isEmpty()) {
+            first = starter.first();
+            first.ifPresent(members::add);
+        }
+        first.ifPresent(id -> relay.passOn(members, id));
+        running = members.find();
+        return !running.isEmpty() || (first.isEmpty() && !killing);
+    }
+
+    @Override
+    public List<String> leftBehind() {
+        return running.stream().anyMatch(process -> first.equals(OptionalLong.of(process.id())))
+                ? List.of()
+                : running.stream()
+                        .map(process -> process.id() + " (" + process.name() + ")")
+                        .toList();
+    }
+
+    @Override
+    public Wrapper wrapper() {
+        return table.find(starter.wrapper())
+                .map(process -> process.paused() || first.isEmpty() ? Wrapper.PAUSED : Wrapper.RUNS)
+                .orElse(Wrapper.ENDED);
+    }
+
+    @Override
+    public void killAfter(Duration limit) {
+        boolean runs =
+                table.find(guard.id()).filter(process -> !process.paused()).isPresent();
+        if (!(runs && guard.killAfter(limit, running))) {
+            replaceGuard(limit);
+        }
+    }
+
+    /** A guard that has reached its deadline finishes its work first, so that it leaves no process stopped. */
+    private void replaceGuard(Duration limit) {
+        Guard old = guard;
+        if (table.find(old.id()).filter(HostProcess::paused).isPresent()) {
+            old.dismiss();
+        }
+        old.killNow();
+        if (!old.hasKilled()) {
+            old.dismiss();
+            guard = new Guard(mark, limit);
+            guard.killAfter(limit, running);
+        }
+    }
+
+    @Override
+    public boolean wasKilled() {
+        return guard.hasKilled();
+    }
+
+    @Override
+    public void terminate() {
+        forEachMember(ProcessHandle::destroy);
+    }
+
+    @Override
+    public void kill() {
+        if (!killing) {
+            killing = true;
+            guard.killNow();
+        }
+        forEachMember(ProcessHandle::destroyForcibly);
+    }
+
+    private void forEachMember(Consumer<ProcessHandle> action) {
+        members.find().forEach(member -> ProcessHandle.of(member.id()).ifPresent(action));
+    }
+
+    @Override
+    public void await(Duration time) {
+        try {
+            if (changes.tryAcquire(relay.idleTime(time).toNanos(), TimeUnit.NANOSECONDS)) {
+                changes.drainPermits();
+            }
+        } catch (InterruptedException e) {
+            // The lock has to outlast the job, so the wait for it goes on.
+            signal("TERM");
+        }
+    }
+
+    /** Ends the helpers. Kills the job if an error has ended its supervision. */
+    @Override
+    public void close() {
+        relay.close();
+        if (running.isEmpty() && (first.isPresent() || killing)) {
+            guard.dismiss();
+            starter.finished();
+        } else {
+            kill();
+        }
+    }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.job;
+
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
+import java.io.BufferedReader;
+import java.io.FileOutputStream;
+import java.io.FileReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Lets {@code bin/muster} start the command, so that it inherits everything from the caller. The launcher is the parent of this
+ * process, and {@link #VARIABLE} has its id and the descriptors of two pipes. Thread-safe.
+ *
+ * <p>This class sends two lists of words: the command of a guard, which the launcher runs if this process is killed; and the number
+ * of typed arguments to append, followed by the words before them. A last empty line says that the job is over.
+ *
+ * <p>The launcher sends lines: {@code started ID}, {@code ended}, and the names of the signals that it receives. If this process
+ * ends with 0, the launcher ends with the code of the command.
+ */
+final class LauncherStarter implements Starter {
+    static final String VARIABLE = "MUSTER_LOCK_LAUNCHER";
+
+    private static final String STARTED = "started ";
+    private static final String ENDED = "ended";
+
+    private final long launcher;
+    private final OutputStream orders;
+    private final List<String> untyped;
+    private final int typed;
+
+    private volatile Consumer<String> signals = LauncherStarter::endWithoutCommand;
+    private volatile Runnable changed = () -> {};
+    private volatile OptionalLong first = OptionalLong.empty();
+    private volatile boolean starting;
+
+    private LauncherStarter(long launcher, OutputStream orders, List<String> untyped, int typed) {
+        this.launcher = launcher;
+        this.orders = orders;
+        this.untyped = untyped;
+        this.typed = typed;
+    }
+
+    static LauncherStarter connect(String variable, List<String> command, int typed) {
+        List<String> untyped = command.subList(0, command.size() - typed);
+        CommandText.check(untyped);
+        String[] words = variable.split(" ", -1);
+        try {
+            BufferedReader reports =
+                    new BufferedReader(new FileReader("/dev/fd/" + words[1], StandardCharsets.US_ASCII));
+            LauncherStarter starter = new LauncherStarter(
+                    Long.parseLong(words[0]), new FileOutputStream("/dev/fd/" + words[2]), untyped, typed);
+            Thread reader = new Thread(() -> starter.read(reports), "muster-launcher");
+            reader.setDaemon(true);
+            reader.start();
+            return starter;
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.ERROR, "cannot reach the launcher: " + e.getMessage() + "; do not set " + VARIABLE, e);
+        }
+    }
+
+    private void read(BufferedReader reports) {
+        try (reports) {
+            for (String line = reports.readLine(); line != null; line = reports.readLine()) {
+                if (line.startsWith(STARTED)) {
+                    first = OptionalLong.of(Long.parseLong(line.substring(STARTED.length())));
+                } else if (!line.equals(ENDED)) {
+                    signals.accept(line);
+                }
+                changed.run();
+            }
+        } catch (IOException broken) {
+            // The same as the end of the pipe.
+        }
+        if (!starting) {
+            endWithoutCommand("TERM");
+        }
+    }
+
+    /** Ends the wait for the lock as the signal itself would. */
+    private static void endWithoutCommand(String signal) {
+        System.exit(SignalCodes.exitCode(signal));
+    }
+
+    @Override
+    public long wrapper() {
+        return launcher;
+    }
+
+    @Override
+    public void start(List<String> prefix, List<String> guard, Consumer<String> signals, Runnable changed) {
+        this.signals = signals;
+        this.changed = changed;
+        starting = true;
+        List<String> words = Stream.of(List.of(Integer.toString(typed)), prefix, untyped)
+                .flatMap(List::stream)
+                .toList();
+        send(encode(guard) + encode(words));
+    }
+
+    private static String encode(List<String> words) {
+        return words.stream().collect(Collectors.joining("\0", words.size() + "\0", "\0"));
+    }
+
+    private void send(String text) {
+        try {
+            orders.write(text.getBytes(Charset.defaultCharset()));
+        } catch (IOException launcherEnded) {
+            // The supervisor sees that in the table of processes.
+        }
+    }
+
+    @Override
+    public OptionalLong first() {
+        return first;
+    }
+
+    @Override
+    public int exitCode() {
+        return ExitCode.OK.number();
+    }
+
+    @Override
+    public void finished() {
+        send("\n");
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.job;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What Java knows about processes on a system without {@code /proc}: no marks, no groups and no pauses. Stateless. */
+final class PortableProcesses implements ProcessTable {
+    @Override
+    public Set<Long> ids() {
+        return ProcessHandle.allProcesses().map(ProcessHandle::pid).collect(Collectors.toSet());
+    }
+
+    @Override
+    public Optional<HostProcess> find(long id) {
+        return ProcessHandle.of(id).map(process -> {
+            ProcessHandle.Info info = process.info();
+            return new HostProcess(
+                    id,
+                    process.parent().map(ProcessHandle::pid).orElse(0L),
+                    0,
+                    info.startInstant().map(Instant::toEpochMilli).orElse(0L),
+                    false,
+                    info.command().orElse("unknown"));
+        });
+    }
+
+    @Override
+    public boolean hasMark(long id, Mark mark) {
+        return false;
+    }
+}

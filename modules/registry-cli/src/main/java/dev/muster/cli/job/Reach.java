@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.job;
+
+import java.util.List;
+import java.util.Set;
+
+/** Which processes the sender of a signal has reached. The others get it from {@code muster lock}, so that each gets it once. */
+enum Reach {
+    /** Only {@code muster lock}, as with {@code kill PID}. */
+    WRAPPER,
+    /** The process group of the caller, as with Ctrl-C. */
+    GROUP,
+    /** All processes, as when systemd stops a service. */
+    ALL;
+
+    /** Other signals have a meaning that only the command knows. They would kill its children. */
+    private static final Set<String> FOR_ALL_MEMBERS = Set.of("HUP", "INT", "TERM");
+
+    /**
+     * Returns the members to which the signal has to be passed on.
+     *
+     * @param first the id of the first process of the job
+     * @param group the process group of the caller
+     */
+    List<HostProcess> missed(String signal, List<HostProcess> members, long first, long group) {
+        return members.stream()
+                .filter(member -> FOR_ALL_MEMBERS.contains(signal) || member.id() == first)
+                .filter(member -> this == WRAPPER || (this == GROUP && member.group() != group))
+                .toList();
+    }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.job;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Passes the signals of {@code muster lock} on to those members of the job that have not received them. Many programs take a second
+ * SIGINT or SIGTERM for the order to skip their clean-up. Only {@link #receive} is thread-safe.
+ */
+final class SignalRelay implements AutoCloseable {
+    /** The time for a sender that signals one process after the other. */
+    private static final Duration DELAY = Duration.ofMillis(100);
+
+    private static final Duration TIME_TO_SEND = Duration.ofMillis(100);
+
+    private final long group;
+    private final Witness ofGroup = Witness.ofGroup();
+    private final Witness ofAll = Witness.ofAll();
+
+    /** When each signal has arrived, as {@link System#nanoTime}. */
+    private final Map<String, Long> pending = new ConcurrentHashMap<>();
+
+    /** Creates a relay for a caller with this process group. */
+    SignalRelay(long group) {
+        this.group = group;
+    }
+
+    void receive(String signal) {
+        pending.putIfAbsent(signal, System.nanoTime());
+    }
+
+    /** Returns the time until {@link #passOn} may have work, at most {@code limit}. */
+    Duration idleTime(Duration limit) {
+        return pending.isEmpty() || limit.compareTo(DELAY) < 0 ? limit : DELAY;
+    }
+
+    /** Sends the signals that are due. {@code first} is the id of the first process. */
+    void passOn(Members members, long first) {
+        ofGroup.replaceIfEnded();
+        ofAll.replaceIfEnded();
+        pending.forEach((signal, arrived) -> {
+            if (System.nanoTime() - arrived >= DELAY.toNanos()) {
+                Reach reach = reach(signal);
+                pending.remove(signal);
+                send(signal, reach.missed(signal, members.find(), first, group));
+            }
+        });
+    }
+
+    private Reach reach(String signal) {
+        if (!ofGroup.saw(signal)) {
+            return Reach.WRAPPER;
+        }
+        return Helpers.hasSessions() && ofAll.saw(signal) ? Reach.ALL : Reach.GROUP;
+    }
+
+    private static void send(String signal, List<HostProcess> receivers) {
+        if (!receivers.isEmpty()) {
+            List<String> arguments = Stream.concat(
+                            Stream.of(signal), receivers.stream().map(receiver -> Long.toString(receiver.id())))
+                    .toList();
+            Helpers.ends(Helpers.start(Helpers.bash("kill -s \"$@\"", "kill", arguments)), TIME_TO_SEND);
+        }
+    }
+
+    @Override
+    public void close() {
+        ofGroup.close();
+        ofAll.close();
+    }
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.job;
+
+import dev.muster.client.MusterLock;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Lets a job run while a lock is held, and ends it before another process can acquire the lock. Use it once. */
+public final class Supervisor {
+    /** How a job has ended. */
+    public enum Outcome {
+        /** By itself, or by a signal of the caller. */
+        FINISHED,
+        /** It was ended because the lock was lost. */
+        LOST,
+        /** It was killed because the process that the caller had started was killed. */
+        ABANDONED
+    }
+
+    /** The lock counts as lost after two thirds of the ttl. Half of the rest is for an orderly end of the job. */
+    private static final int PARTS_FOR_THE_END = 6;
+
+    private static final int POLLS_IN_A_TTL = 12;
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
+    private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
+
+    /** After this time, the user learns why {@code muster lock} does not end. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private static final int NAMED_PROCESSES = 5;
+
+    private final MusterLock lock;
+    private final Duration ttl;
+    private final LongSupplier nanoTime;
+    private final Consumer<String> messages;
+
+    public Supervisor(MusterLock lock, Duration ttl, LongSupplier nanoTime, Consumer<String> messages) {
+        this.lock = lock;
+        this.ttl = ttl;
+        this.nanoTime = nanoTime;
+        this.messages = messages;
+    }
+
+    /** Returns the time after which the job must be killed if the lock is not renewed. */
+    public Duration limit() {
+        return lock.remainingTime().plus(timeForTheEnd());
+    }
+
+    /** Returns when no process of the job is left, so that the caller may release the lock. */
+    public Outcome supervise(Job job) {
+        long begin = nanoTime.getAsLong();
+        long wrapperRan = begin;
+        long firstRan = begin;
+        boolean explained = false;
+        while (job.poll()) {
+            Job.Wrapper wrapper = job.wrapper();
+            if (wrapper == Job.Wrapper.ENDED) {
+                kill(job);
+                return Outcome.ABANDONED;
+            } else if (wrapper == Job.Wrapper.RUNS) {
+                wrapperRan = nanoTime.getAsLong();
+            }
+            // A paused wrapper passes no signal on. It loses the lock after the same time as a paused JVM.
+            Duration held =
+                    min(lock.remainingTime(), ttl.multipliedBy(2).dividedBy(3).minus(since(wrapperRan)));
+            if (held.isNegative() || held.isZero() || job.wasKilled()) {
+                return lose(job);
+            }
+            job.killAfter(held.plus(timeForTheEnd()));
+            if (job.leftBehind().isEmpty()) {
+                firstRan = nanoTime.getAsLong();
+            } else if (!explained && since(firstRan).compareTo(PATIENCE) >= 0) {
+                explained = true;
+                messages.accept("the command has ended; the lock " + lock.name()
+                        + " is held until the processes that it has started end, too: " + names(job.leftBehind()));
+            }
+            job.await(min(held, pause(begin)));
+        }
+        return job.wasKilled() ? lose(job) : Outcome.FINISHED;
+    }
+
+    private Outcome lose(Job job) {
+        long begin = nanoTime.getAsLong();
+        job.terminate();
+        messages.accept("the lock " + lock.name() + " is lost; the command is ended");
+        while (job.poll() && since(begin).compareTo(timeForTheEnd()) < 0) {
+            job.await(min(timeForTheEnd().minus(since(begin)), pause(begin)));
+        }
+        kill(job);
+        return Outcome.LOST;
+    }
+
+    /** Also waits for processes that cannot be killed: a release would let the next holder run beside them. */
+    private void kill(Job job) {
+        long begin = nanoTime.getAsLong();
+        boolean explained = false;
+        for (job.kill(); job.poll(); job.kill()) {
+            if (!explained && since(begin).compareTo(PATIENCE) >= 0) {
+                explained = true;
+                messages.accept("processes of the command cannot be killed, and may run without the lock " + lock.name()
+                        + "; see whether they belong to another user or wait for a device");
+            }
+            job.await(pause(begin));
+        }
+    }
+
+    /** Short at first, so that a short job does not hold the lock much longer than it runs. */
+    private Duration pause(long begin) {
+        Duration growing = SHORTEST_PAUSE.plus(since(begin).dividedBy(10));
+        return Collections.min(List.of(growing, LONGEST_PAUSE, ttl.dividedBy(POLLS_IN_A_TTL)));
+    }
+
+    private static String names(List<String> processes) {
+        return processes.size() <= NAMED_PROCESSES
+                ? String.join(", ", processes)
+                : String.join(", ", processes.subList(0, NAMED_PROCESSES)) + " and "
+                        + (processes.size() - NAMED_PROCESSES) + " more";
+    }
+
+    private Duration timeForTheEnd() {
+        return ttl.dividedBy(PARTS_FOR_THE_END);
+    }
+
+    private Duration since(long time) {
+        return Duration.ofNanos(nanoTime.getAsLong() - time);
+    }
+
+    private static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.job;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A process that nobody has a reason to signal by its id or its name. If a signal ends it, that signal was sent to a whole group of
+ * processes. Neither Java nor a shell can learn this from the signal itself. Not thread-safe.
+ */
+final class Witness implements AutoCloseable {
+    /** Ends with its input, so it does not outlive this process. */
+    private static final List<String> COMMAND = Helpers.bash("trap '' QUIT; exec cat", "witness", List.of());
+
+    /** The launcher and the JVM report the same signal within this time. */
+    private static final Duration MEMORY = Duration.ofSeconds(1);
+
+    private static final Duration STEP = Duration.ofMillis(2);
+    private static final int STEPS = 100;
+
+    private final List<String> command;
+
+    /** When a witness last ended with each exit code, as {@link System#nanoTime}. */
+    private final Map<Integer, Long> ends = new HashMap<>();
+
+    private Process process;
+
+    private Witness(List<String> command) {
+        this.command = command;
+        this.process = Helpers.start(command);
+    }
+
+    /** Starts a witness of the signals to the process group of the caller, such as Ctrl-C. */
+    static Witness ofGroup() {
+        return new Witness(COMMAND);
+    }
+
+    /** Starts a witness of the signals to all processes of a service. */
+    static Witness ofAll() {
+        return new Witness(Helpers.inNewSession(COMMAND));
+    }
+
+    /** Returns whether the witness has just received this signal. */
+    boolean saw(String signal) {
+        awaitEchoOrEnd();
+        replaceIfEnded();
+        Long end = ends.get(SignalCodes.exitCode(signal));
+        return end != null && System.nanoTime() - end < MEMORY.toNanos();
+    }
+
+    void replaceIfEnded() {
+        if (!process.isAlive()) {
+            ends.put(process.exitValue(), System.nanoTime());
+            process = Helpers.start(command);
+        }
+    }
+
+    /** On a busy host, a process that has a signal may not have ended yet. But it does not answer any more. */
+    private void awaitEchoOrEnd() {
+        try {
+            process.getOutputStream().write('\n');
+            process.getOutputStream().flush();
+            for (int step = 0; step < STEPS && !Helpers.ends(process, STEP); step++) {
+                if (process.getInputStream().available() > 0) {
+                    var unused = process.getInputStream().read();
+                    return;
+                }
+            }
+        } catch (IOException ending) {
+            Helpers.ends(process, STEP.multipliedBy(STEPS));
+        }
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly();
+    }
+}
