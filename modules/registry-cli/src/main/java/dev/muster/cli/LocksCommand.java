@@ -1,17 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.Durations;
 import dev.muster.cli.output.LockView;
 import dev.muster.cli.output.Output;
-import dev.muster.client.LockHolder;
+import dev.muster.client.LockAdmin;
+import dev.muster.client.LockStatus;
+import dev.muster.client.MusterException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code muster locks}: shows which processes hold locks. */
-@Command(name = "locks", header = "Shows who holds locks.")
+/** {@code muster locks}: shows which processes hold locks, and takes locks away. */
+@Command(name = "locks", header = "Shows who holds locks, and takes them away.")
 final class LocksCommand {
     private final Context context;
 
@@ -32,13 +39,14 @@ final class LocksCommand {
 
     @Command(
             name = "ls",
-            header = "Lists the locks that are held.",
+            header = "Lists the locks that are not free.",
             description =
-                    "To take a lock away from its holder, deregister the instance that represents it: 'muster services "
-                            + "deregister --namespace locks NAME/holder'. The holder notices that at once if it runs.")
+                    "The state is 'held' while the owner renews the lock, 'kept' if it lasts for a fixed time, and 'revoked' if it "
+                            + "was taken away and is blocked until its owner has stopped. EXPIRES is the time until it is free "
+                            + "without a renewal. EXPIRES and WAITERS need feature level 4.")
     int ls() {
         return context.withClient(client -> {
-                    List<LockHolder> locks = client.locks().toList();
+                    List<LockStatus> locks = client.lockAdmin().list().toList();
                     Output output = context.output();
                     output.list(LockView.COLUMNS, locks, () -> LockView.document(locks));
                     if (locks.isEmpty()) {
@@ -47,5 +55,47 @@ final class LocksCommand {
                     return ExitCode.OK;
                 })
                 .number();
+    }
+
+    @Command(
+            name = "revoke",
+            header = "Takes a lock away from its holder.",
+            description =
+                    "The lock is granted again when the holder has stopped and released it, or when its time is over. Exits "
+                            + "with 4 if the lock is free.")
+    int revoke(
+            @Parameters(paramLabel = "NAME", description = "The lock.") String name,
+            @Option(
+                            names = "--now",
+                            description =
+                                    "Grants the lock again at once. WARNING: if the holder still runs, two processes "
+                                            + "then work at the same time. Use it only if you know that the holder has stopped.")
+                    boolean now) {
+        warnAboutNamespace(context);
+        Duration delay = context.callWithClient(client -> revoke(client.lockAdmin(), name, now));
+        String next = delay.isZero()
+                ? "it can be acquired now"
+                : "it can be acquired when its holder has stopped, in " + Durations.human(delay) + " at the latest";
+        context.output()
+                .result(
+                        "revoked the lock " + name + ": " + next,
+                        List.of(Long.toString(delay.toMillis())),
+                        () -> LockView.revoked(name, delay));
+        return ExitCode.OK.number();
+    }
+
+    private static Duration revoke(LockAdmin locks, String name, boolean now) {
+        try {
+            return locks.revoke(name, now);
+        } catch (MusterException e) {
+            if (e.reason() != MusterException.Reason.UNSUPPORTED || now) {
+                throw e;
+            }
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "lock " + name + ": below feature level 4 the next holder cannot wait for the present one; stop the"
+                            + " holder and add --now, or run 'muster upgrade finish'",
+                    e);
+        }
     }
 }

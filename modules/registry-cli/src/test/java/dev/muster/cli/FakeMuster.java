@@ -11,6 +11,7 @@ import dev.muster.client.EventLog;
 import dev.muster.client.Explanations;
 import dev.muster.client.Keyspace;
 import dev.muster.client.Keyspaces;
+import dev.muster.client.LockAdmin;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.Moment;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class FakeMuster implements MusterClient {
     public final FakeCluster cluster = new FakeCluster();
     public final FakeKeyspaces keyspaces = new FakeKeyspaces();
+    public final FakeLocks locks = new FakeLocks();
     public final FakeEvents events = new FakeEvents();
     public final CompletableFuture<FakeRegistration> registration = new CompletableFuture<>();
     public final List<Object> asked = Collections.synchronizedList(new ArrayList<>());
@@ -171,6 +173,11 @@ public final class FakeMuster implements MusterClient {
     @Override
     public Keyspace keyspace(String name) {
         return keyspaces.keyspace(name);
+    }
+
+    @Override
+    public LockAdmin lockAdmin() {
+        return locks;
     }
 
     @Override

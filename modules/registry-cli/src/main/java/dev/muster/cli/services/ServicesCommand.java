@@ -145,7 +145,14 @@ public final class ServicesCommand {
                             defaultValue = "0",
                             description = "Only this incarnation. Default: the registered one.")
                     long incarnation) {
-        return write(new Change.Deregister(key, incarnation), "deregistered");
+        int exitCode = write(new Change.Deregister(key, incarnation), "deregistered");
+        if (full(key).equals(InstanceKey.of("locks", key.service(), "holder"))) {
+            context.output()
+                    .talk("note: from feature level 4 on, the lock " + key.service()
+                            + " is granted again only when its holder has stopped or its time is over; if you know that the holder has"
+                            + " stopped, 'muster locks revoke " + key.service() + " --now' skips the wait");
+        }
+        return exitCode;
     }
 
     @Command(
