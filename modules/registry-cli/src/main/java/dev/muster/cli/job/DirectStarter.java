@@ -38,7 +38,8 @@ final class DirectStarter implements Starter {
     private static void restoreLocale(Map<String, String> environment) {
         String ofCaller = System.getProperty("muster.locale");
         if (ofCaller != null) {
-            environment.compute("LC_ALL", (name, value) -> ofCaller.isEmpty() ? null : ofCaller);
+            environment.put("LC_ALL", ofCaller);
+            environment.remove("LC_ALL", "");
         }
     }
 
