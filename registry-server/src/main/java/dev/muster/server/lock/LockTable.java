@@ -61,6 +61,7 @@ public final class LockTable implements ReplicaListener {
     private final Set<LockQueue> attentive = new LinkedHashSet<>();
 
     private final WatchedLocks watched = new WatchedLocks();
+    private final ReleasedContenders released = new ReleasedContenders();
     private volatile boolean anyAttentive;
     /** Null unless this node is the leader. */
     private @Nullable TermLog log;
@@ -90,7 +91,7 @@ public final class LockTable implements ReplicaListener {
                             + " calls wait for locks, which is the limit; try again later, or let fewer wait");
         }
         CompletableFuture<AcquireLockResponse> answer =
-                call(request.getName(), withContender(request), stamp, LockQueue::acquire);
+                call(request.getName(), withContender(request), stamp, this::acquireUnlessReleased);
         var unused = answer.whenComplete((granted, failure) -> waitingCalls.decrementAndGet());
         return answer;
     }
@@ -100,7 +101,7 @@ public final class LockTable implements ReplicaListener {
     }
 
     public CompletableFuture<ReleaseLockResponse> release(ReleaseLockRequest request, Stamp stamp) {
-        return call(request.getName(), request, stamp, LockQueue::release);
+        return call(request.getName(), request, stamp, this::releaseForGood);
     }
 
     public CompletableFuture<RevokeLockResponse> revoke(RevokeLockRequest request, Stamp stamp) {
@@ -139,6 +140,24 @@ public final class LockTable implements ReplicaListener {
                 List.copyOf(attentive).forEach(LockQueue::advance);
             });
         }
+    }
+
+    private void acquireUnlessReleased(LockQueue queue, LockCall<AcquireLockRequest, AcquireLockResponse> call) {
+        String name = ServiceName.lowerCase(call.request().getName());
+        if (released.contains(name, Waiter.idOf(call))) {
+            call.fail(Rejection.lockConflict(name, "this contender was released; choose a new one", 0));
+        } else {
+            queue.acquire(call);
+        }
+    }
+
+    private void releaseForGood(LockQueue queue, LockCall<ReleaseLockRequest, ReleaseLockResponse> call) {
+        String contender = call.request().getContender();
+        if (!contender.isEmpty()) {
+            String name = ServiceName.lowerCase(call.request().getName());
+            released.add(name, new Waiter.Id(call.identity(), contender), loop.nanos());
+        }
+        queue.release(call);
     }
 
     /** A request without a contender gets one that no other request has. */
@@ -199,6 +218,7 @@ public final class LockTable implements ReplicaListener {
     private void tick() {
         followLeadership();
         watched.forgetOld(loop.nanos());
+        released.forgetOld(loop.nanos());
         if (log != null && ++ticks % TICKS_PER_SEARCH == 0) {
             searchHolds(log);
         }
