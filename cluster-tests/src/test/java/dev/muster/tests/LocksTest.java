@@ -11,17 +11,19 @@ import dev.muster.client.Election;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
 import dev.muster.client.InstanceKey;
-import dev.muster.client.LockHolder;
 import dev.muster.client.LockRequest;
+import dev.muster.client.LockStatus;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
 import dev.muster.server.testing.MusterTestServer;
+import dev.muster.testing.OldLockClients;
 import dev.muster.testing.Timed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -91,15 +93,19 @@ final class LocksTest {
     }
 
     @Test
-    void holderLearnsThatAnOperatorHasReleasedItsLock() {
-        MusterLock held = first.lock("jobs", Duration.ZERO);
-        CompletableFuture<Void> lost = new CompletableFuture<>();
-        held.onLost(() -> lost.complete(null));
+    void lockThatWasTakenAwayIsGrantedAgainWhenItsHolderHasClosedIt() {
+        MusterLock held = first.lock(LockRequest.of("jobs").ttl(Duration.ofMinutes(1)));
 
-        second.writeDirect(Change.deregister(new InstanceKey("locks", "jobs", "holder")));
+        Duration delay = second.lockAdmin().revoke("jobs", false);
 
-        assertThat(lost).succeedsWithin(SOON);
+        assertThat(delay).isBetween(SOON, Duration.ofMinutes(1));
+        assertThat(second.locks()).isEmpty();
+        assertThat(second.lockAdmin().list()).singleElement().matches(LockStatus::revoked);
+        assertThatThrownBy(() -> held.keepFor(SOON)).hasMessageStartingWith("LEASE_UNKNOWN");
         assertThat(held.isHeld()).isFalse();
+        assertThatThrownBy(() -> second.lock("jobs", Duration.ZERO)).hasMessageContaining("taken away");
+
+        held.close();
         assertThat(second.lock("jobs", Duration.ZERO).isHeld()).isTrue();
     }
 
@@ -153,7 +159,6 @@ final class LocksTest {
         assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofSeconds(6));
     }
 
-    /** The delay of waiting clients grows with the number of watches, so it is short here. */
     @Test
     @Timed
     void oneOfTwoWaitingClientsSoonHasAReleasedLock() {
@@ -163,7 +168,7 @@ final class LocksTest {
             List<CompletableFuture<MusterLock>> waiting = Stream.of(first, second)
                     .map(client -> client.lockAsync(LockRequest.of("jobs").maxWait(SOON)))
                     .toList();
-            await().atMost(SOON).until(() -> watches() == 3);
+            await().atMost(SOON).until(() -> waiters() == 2);
 
             long released = System.nanoTime();
             held.close();
@@ -171,7 +176,7 @@ final class LocksTest {
                     .join();
             times.add(Duration.ofNanos(System.nanoTime() - released));
             waiting.forEach(each -> each.cancel(false));
-            await().atMost(SOON).until(() -> watches() == 1);
+            await().atMost(SOON).until(() -> waiters() == 0);
         }
 
         Collections.sort(times);
@@ -182,12 +187,45 @@ final class LocksTest {
         return first.cluster().status().get(0).answer().orElseThrow().watches();
     }
 
+    private int waiters() {
+        return first.lockAdmin()
+                .list()
+                .mapToInt(lock -> lock.waiters().orElseThrow())
+                .sum();
+    }
+
+    /** More waiters than the calls that a node accepts on one connection. */
+    @Test
+    void manyWaitersOfOneClientHoldUpNoOtherCall() {
+        MusterLock held = first.lock("jobs", Duration.ZERO);
+        List<CompletableFuture<MusterLock>> waiting = IntStream.range(0, 300)
+                .mapToObj(i -> first.lockAsync(LockRequest.of("jobs").maxWait(Duration.ofMinutes(1))))
+                .toList();
+        await().atMost(SOON).until(() -> waiters() == waiting.size());
+
+        held.close();
+
+        await().atMost(SOON).until(() -> waiting.stream().anyMatch(CompletableFuture::isDone));
+        assertThat(waiting)
+                .filteredOn(CompletableFuture::isDone)
+                .singleElement()
+                .matches(next -> next.join().isHeld());
+    }
+
     /** If all of them tried at once, there would be hundreds of leases. */
     @Test
-    void fewOfManyWaitingClientsTryWhenALockIsReleased() {
-        MusterLock held = first.lock("jobs", Duration.ZERO);
+    @Tag("long")
+    void fewOfManyWatchingClientsTryWhenALockIsReleased() {
+        try (MusterClient watching =
+                OldLockClients.connect("watching", List.of(registry.endpoint()), SOON, Optional.empty())) {
+            assertThatFewTry(watching);
+        }
+    }
+
+    private void assertThatFewTry(MusterClient watching) {
+        MusterLock held = watching.lock("jobs", Duration.ZERO);
         List<CompletableFuture<MusterLock>> waiting = IntStream.range(0, 1_000)
-                .mapToObj(i -> second.lockAsync(LockRequest.of("jobs").maxWait(Duration.ofMinutes(1))))
+                .mapToObj(i -> watching.lockAsync(LockRequest.of("jobs").maxWait(Duration.ofMinutes(1))))
                 .toList();
         await().atMost(SOON).until(() -> watches() > 1_000);
         long before = grantedLeases();
@@ -221,13 +259,22 @@ final class LocksTest {
         leader.close();
         await().atMost(SOON).until(() -> events.contains("second elected"));
         assertThat(follower.isLeader()).isTrue();
-
-        second.locks()
-                .map(LockHolder::lock)
-                .forEach(lock -> first.writeDirect(Change.deregister(new InstanceKey("locks", lock, "holder"))));
-        await().atMost(SOON).until(() -> events.size() == 4);
-        assertThat(events).containsExactly("first elected", "second elected", "second lost", "second elected");
+        assertThat(events).containsExactly("first elected", "second elected");
         follower.close();
+    }
+
+    @Test
+    @Tag("long")
+    void leaderWhoseLockIsTakenAwayIsToldAndTakesPartAgain() {
+        Queue<String> events = new ConcurrentLinkedQueue<>();
+        Election leader = first.elect("billing", candidate("first", events));
+        await().atMost(SOON).until(leader::isLeader);
+
+        second.writeDirect(Change.deregister(new InstanceKey("locks", "billing", "holder")));
+
+        await().atMost(SOON).until(() -> events.size() == 3);
+        assertThat(events).containsExactly("first elected", "first lost", "first elected");
+        leader.close();
     }
 
     private static Candidate candidate(String name, Queue<String> events) {

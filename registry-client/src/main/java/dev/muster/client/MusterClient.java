@@ -252,8 +252,9 @@ public interface MusterClient extends AutoCloseable {
     }
 
     /**
-     * Acquires a lock, which only one process can hold at a time. Two calls in the same process compete like two processes. The
-     * caller needs the permissions REGISTER and READ for the name in the namespace {@code locks}.
+     * Acquires a lock, which only one process can hold at a time. Two calls in the same process compete like two processes. From
+     * feature level 4 on, waiters get it in the order of their arrival. Locks ignore the namespace of the client: the caller needs the
+     * permission REGISTER for the name in the namespace {@code locks}, and below that level also READ.
      *
      * <p>Read {@link MusterLock} before you protect anything with a lock. A call that throws holds nothing. If the lock arrives
      * together with an interrupt, the call returns it, and the thread stays interrupted.

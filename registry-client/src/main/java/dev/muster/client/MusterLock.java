@@ -30,13 +30,14 @@ public interface MusterLock extends AutoCloseable {
 
     /**
      * Returns whether this process certainly holds the lock. Becomes false, for good, before another process can acquire the
-     * lock: on {@link #close}, when the registry was not reachable for two thirds of the lock's ttl, when the time of
-     * {@link #keepFor} is over, and when an operator has released the lock.
+     * lock: on {@link #close}, when the registry was not reachable for two thirds of the lock's ttl, and when the time of
+     * {@link #keepFor} is over. If an operator takes the lock away, it becomes false within 2.5 s. The next holder then waits for
+     * {@link #close} or for the end of this lock's time, unless the operator skips that or the feature level is below 4.
      */
     boolean isHeld();
 
     /**
-     * Returns how long {@link #isHeld} stays true if no further renewal succeeds, unless an operator releases the lock. Zero if the
+     * Returns how long {@link #isHeld} stays true if no further renewal succeeds, unless an operator takes the lock away. Zero if the
      * lock is not held. Use it as the timeout of a step that must not outlast the lock.
      */
     Duration remainingTime();
@@ -65,7 +66,7 @@ public interface MusterLock extends AutoCloseable {
     void keepFor(Duration time);
 
     /**
-     * Releases the lock. Waits for the registry at most for the request timeout. If there is no answer, the client repeats the
+     * Releases the lock, also one that was taken away. Waits for the registry at most for the request timeout. If there is no answer, the client repeats the
      * request in the background, and the lock is free after its ttl or the time of {@link #keepFor} at the latest. A lock that was
      * lost for lack of renewals is not released before its ttl has passed. Calling this method again has no effect.
      */

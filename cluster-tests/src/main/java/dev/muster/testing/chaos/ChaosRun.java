@@ -11,6 +11,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.client.StateHash;
+import dev.muster.testing.OldLockClients;
 import dev.muster.testing.StateHashes;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -54,7 +55,7 @@ public final class ChaosRun {
     private static final int WRITERS = 4;
     private static final int TAKERS = 2;
     private static final int KEYSPACES = 12;
-    private static final int LOCK_CLIENTS = 3;
+    private static final int LOCK_CLIENTS = 4;
     private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
     /** A client connects to another node after a third of this time without an answer. */
     private static final Duration SESSION_TTL = Duration.ofSeconds(9);
@@ -130,8 +131,11 @@ public final class ChaosRun {
         }
         for (int i = 0; i < LOCK_CLIENTS; i++) {
             String name = "locker-" + i;
-            LockClient locker =
-                    new LockClient(name, client(name, endpoints(i)), uniqueName("lock"), history, random(name));
+            MusterClient client = i == 0
+                    ? cluster.closedWithCluster(
+                            OldLockClients.connect(name, List.of(endpoints(i)), SHORT_TIMEOUT, cluster.tls()))
+                    : client(name, endpoints(i));
+            LockClient locker = new LockClient(name, client, uniqueName("lock"), history, random(name));
             clients.add(name, BETWEEN_CALLS, locker::lock);
         }
         for (int i = 0; i < SERVICES; i++) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * Checks that an application counts on a lock only while the registry lists it: {@code isHeld} becomes false, and a leader gets
- * {@code onLost}, before the lock is released. The exception is a lock that an operator takes away. {@link LockHolders} then judges the
+ * {@code onLost}, before the lock is released. That also holds for a lock that is taken away, unless the operator skips the wait. {@link LockHolders} then judges the
  * holders of each epoch. Stateless.
  */
 public final class Exclusion {

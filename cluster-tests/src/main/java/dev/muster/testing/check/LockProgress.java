@@ -12,6 +12,7 @@ import dev.muster.testing.history.Periods;
 import dev.muster.testing.history.Span;
 import dev.muster.testing.history.Tenure;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,15 +23,17 @@ import java.util.stream.Stream;
 
 /**
  * Checks that locks work whenever a majority does, within the times of {@link Patience}: a free lock is granted, a held one is not lost,
- * one that nobody holds is free, and a holder learns that its lock is gone. Immutable.
+ * one that nobody holds is free, a kept one ends in time, and a holder learns that its lock is gone. Immutable.
  */
 public final class LockProgress {
+    private final List<LockCall> calls;
     private final List<Listing> listings;
     private final Conditions conditions;
     private final Map<String, Periods> calm;
     private final Map<String, Periods> listed;
 
-    private LockProgress(List<Listing> listings, Conditions conditions) {
+    private LockProgress(List<LockCall> calls, List<Listing> listings, Conditions conditions) {
+        this.calls = calls;
         this.listings = listings;
         this.conditions = conditions;
         this.calm = conditions.healthy().keySet().stream()
@@ -44,13 +47,14 @@ public final class LockProgress {
     /** Checks all calls and holders against the listings of the locks. */
     public static List<Violation> check(
             List<LockCall> calls, List<Tenure> tenures, List<Listing> listings, Conditions conditions) {
-        LockProgress check = new LockProgress(listings, conditions);
+        LockProgress check = new LockProgress(calls, listings, conditions);
         Periods steady = conditions.steady();
         return Stream.of(
                         calls.stream().flatMap(check::waitsForFreeLock),
                         calls.stream().flatMap(check::failsWithoutCause),
                         tenures.stream().flatMap(check::isLostWithoutCause),
                         tenures.stream().flatMap(check::missesTheLoss),
+                        tenures.stream().flatMap(check::isKeptForTooLong),
                         listings.stream().flatMap(listing -> check.staysListed(listing, tenures, steady)))
                 .flatMap(Function.identity())
                 .toList();
@@ -79,7 +83,8 @@ public final class LockProgress {
         if (call.result() == Result.REFUSED
                 && call.purpose() == Purpose.ACQUIRE
                 && calm(call.client()).cover(call.span())
-                && !wasListed(call)) {
+                && !wasListed(call.lock(), call.span())
+                && !mayWaitForATurn(call)) {
             return violation(
                     Guarantee.FALSE_STATES,
                     call + " (expected: granted, since the lock was free)",
@@ -89,14 +94,28 @@ public final class LockProgress {
         return Stream.empty();
     }
 
-    private boolean wasListed(LockCall call) {
+    /** While a lock is left to those who watch it, a newcomer is refused if others are in the queue. */
+    private boolean mayWaitForATurn(LockCall call) {
+        Span turn = Span.before(call.span().until(), Patience.TURN.multipliedBy(2));
+        return wasListed(call.lock(), turn)
+                && calls.stream()
+                        .anyMatch(other -> !other.equals(call)
+                                && other.lock().equals(call.lock())
+                                && other.span().from() <= call.span().until()
+                                && call.span().from() <= other.span().until());
+    }
+
+    private boolean wasListed(String lock, Span span) {
         return listings.stream()
-                .anyMatch(listing -> listing.key().equals(call.lock())
-                        && listing.span().from() <= call.span().until()
-                        && call.span().from()
-                                <= Math.min(
-                                        listing.span().until(),
-                                        conditions.epoch(listing.epoch()).until()));
+                .anyMatch(listing -> listing.key().equals(lock)
+                        && listing.span().from() <= span.until()
+                        && span.from() <= end(listing));
+    }
+
+    /** Returns when the newest cluster ceased to list the lock. */
+    private long end(Listing listing) {
+        return Math.min(
+                listing.span().until(), conditions.epoch(listing.epoch()).until());
     }
 
     private Stream<Violation> isLostWithoutCause(Tenure tenure) {
@@ -105,6 +124,7 @@ public final class LockProgress {
                 && calm(tenure.client()).cover(Span.before(tenure.ended(), tenure.ttl()))
                 && tenure.grant(listings)
                         .filter(grant -> grant.removed()
+                                || grant.revoked() <= tenure.ended()
                                 || conditions.epoch(grant.epoch()).until() <= tenure.ended())
                         .isEmpty();
         return promised
@@ -119,8 +139,7 @@ public final class LockProgress {
     /** Concerns locks that an operator or a restore has ended. {@link Exclusion} allows no delay for the others. */
     private Stream<Violation> missesTheLoss(Tenure tenure) {
         return tenure.grant(listings).stream().flatMap(grant -> {
-            long gone = Math.min(
-                    grant.span().until(), conditions.epoch(grant.epoch()).until());
+            long gone = Math.min(grant.revoked(), end(grant));
             return gone >= tenure.until()
                     ? Stream.empty()
                     : Patience.atMost(
@@ -132,17 +151,58 @@ public final class LockProgress {
         });
     }
 
+    /** Each new leader may add the time of its election, and what its predecessor had not stored. */
+    private Stream<Violation> isKeptForTooLong(Tenure tenure) {
+        Optional<Listing> grant =
+                tenure.grant(listings).filter(listing -> !listing.contender().isEmpty());
+        return grant.stream()
+                .flatMap(listing -> calls.stream()
+                        .filter(call -> call.purpose() == Purpose.KEEP
+                                && call.result() == Result.DONE
+                                && call.lock().equals(tenure.lock())
+                                && call.client().equals(tenure.client())
+                                && tenure.from() <= call.span().from()
+                                && call.span().until() < end(listing))
+                        .reduce((earlier, later) -> later)
+                        .stream()
+                        .flatMap(keep ->
+                                isKeptForTooLong(tenure, new Span(keep.span().until(), end(listing)))));
+    }
+
+    private Stream<Violation> isKeptForTooLong(Tenure tenure, Span kept) {
+        long leaders = conditions.terms().stream()
+                .filter(term -> kept.from() < term && term <= kept.until())
+                .count();
+        Duration unstored = Collections.min(List.of(
+                Duration.ofSeconds(10),
+                Collections.max(List.of(Duration.ofSeconds(1), tenure.ttl().dividedBy(20)))));
+        Duration limit = tenure.ttl()
+                .plus(Patience.EXPIRY)
+                .plus(Patience.EXPIRY.plus(unstored).multipliedBy(leaders));
+        long counted = conditions.working().within(kept).spans().stream()
+                .mapToLong(span -> span.until() - span.from())
+                .sum();
+        return counted <= limit.toNanos()
+                ? Stream.empty()
+                : violation(
+                        Guarantee.PROGRESS,
+                        "the lock " + tenure.lock() + " was kept " + kept + " (expected: for at most "
+                                + limit.toSeconds() + " s in which a majority works)",
+                        kept.from() + limit.toNanos(),
+                        tenure.client());
+    }
+
     private Stream<Violation> staysListed(Listing listing, List<Tenure> tenures, Periods steady) {
         Optional<Tenure> holder = tenures.stream()
                 .filter(tenure ->
                         tenure.token() == listing.token() && tenure.lock().equals(listing.key()))
                 .max(Comparator.comparingLong(Tenure::ended));
-        Span unheld = new Span(
-                Math.max(listing.span().from(), holder.map(Tenure::ended).orElse(Long.MIN_VALUE)),
-                Math.min(
-                        listing.span().until(),
-                        conditions.epoch(listing.epoch()).until()));
-        Duration limit = holder.map(this::releaseTime).orElse(LockRequest.DEFAULT_TTL.plus(Patience.EXPIRY));
+        long left = Math.max(listing.span().from(), holder.map(Tenure::ended).orElse(Long.MIN_VALUE));
+        // The time of a holder that has registered the instance begins again when the lock is taken away.
+        boolean restarts = listing.wasRevoked() && listing.contender().isEmpty();
+        Span unheld = new Span(restarts ? Math.max(left, listing.revoked()) : left, end(listing));
+        Duration limit = holder.map(tenure -> restarts ? tenure.ttl().plus(Patience.EXPIRY) : releaseTime(tenure))
+                .orElse(LockRequest.DEFAULT_TTL.plus(Patience.EXPIRY));
         return !unheld.isLongerThan(limit)
                 ? Stream.empty()
                 : Patience.atMost(

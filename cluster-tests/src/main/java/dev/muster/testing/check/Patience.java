@@ -28,6 +28,9 @@ public final class Patience {
     /** After the ttl of a lease, until its instances are gone: one second, and the two that an election takes. */
     public static final Duration EXPIRY = Duration.ofSeconds(3);
 
+    /** For this time after a release, a lock that is watched stays free while others wait in its queue. */
+    public static final Duration TURN = Duration.ofMillis(500);
+
     /** By so much a view may be older than it says: a frame can be under way for as long as the client waits for one. */
     public static final Duration TRANSIT = Duration.ofSeconds(9);
 

@@ -5,6 +5,7 @@ import static dev.muster.testing.check.Runs.END;
 import static dev.muster.testing.check.Runs.assertOne;
 import static dev.muster.testing.check.Runs.listing;
 import static dev.muster.testing.check.Runs.removed;
+import static dev.muster.testing.check.Runs.revoked;
 import static dev.muster.testing.check.Runs.tenure;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -40,7 +41,9 @@ final class ExclusionTest {
     }
 
     @Test
-    void holderOfALockThatWasTakenAwayMayOverlapTheNext() {
+    void holderOfALockThatWasTakenAwayMayOverlapTheNextOnlyIfTheOperatorDoesNotWait() {
+        assertThat(Exclusion.check(List.of(FIRST, OVERLAPPING), List.of(revoked(1, 0, 5, 10), listing(0, 2, 11, 19))))
+                .anySatisfy(violation -> assertThat(violation.text()).contains("both held the lock"));
         assertThat(Exclusion.check(List.of(FIRST, OVERLAPPING), List.of(removed(1, 0, 10), listing(0, 2, 11, 19))))
                 .isEmpty();
     }

@@ -6,10 +6,12 @@ import static dev.muster.testing.check.Runs.END;
 import static dev.muster.testing.check.Runs.assertOne;
 import static dev.muster.testing.check.Runs.at;
 import static dev.muster.testing.check.Runs.conditions;
+import static dev.muster.testing.check.Runs.granted;
 import static dev.muster.testing.check.Runs.healthy;
 import static dev.muster.testing.check.Runs.listing;
 import static dev.muster.testing.check.Runs.removed;
 import static dev.muster.testing.check.Runs.restoredAt;
+import static dev.muster.testing.check.Runs.revoked;
 import static dev.muster.testing.check.Runs.span;
 import static dev.muster.testing.check.Runs.tenure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -121,6 +123,34 @@ final class LockProgressTest {
 
         assertOne(check(kept, CALM, listings), Guarantee.PROGRESS, "without a holder from 11");
         assertThat(check(kept, healthy(span(0, 10)), listings)).isEmpty();
+    }
+
+    @Test
+    void holderHasToNoticeARevocationBeforeItsTimeIsOver() {
+        assertThat(check(tenure("a", 1, 0, 12, End.LOST), CALM, revoked(1, 0, 10, 25)))
+                .isEmpty();
+        assertOne(
+                check(tenure("a", 1, 0, 27, End.LOST), CALM, revoked(1, 0, 10, 28)),
+                Guarantee.FALSE_STATES,
+                "it was gone");
+    }
+
+    @Test
+    void keptLockThatEachLeaderBeginsAgainIsDetected() {
+        List<LockCall> keep = List.of(call(Purpose.KEEP, 0, 0, Result.DONE));
+        List<Tenure> killed = List.of(new Tenure("a", "jobs", 1, 0, 0, 0, End.LEFT, Duration.ofSeconds(20)));
+        Conditions newLeader =
+                new Conditions(CALM.working(), CALM.healthy(), Set.of(), List.of(), List.of(at(15)), List.of());
+
+        assertOne(
+                LockProgress.check(keep, killed, List.of(granted("a", 1, 0, 35)), newLeader),
+                Guarantee.PROGRESS,
+                "was kept");
+        assertThat(LockProgress.check(keep, killed, List.of(granted("a", 1, 0, 27)), newLeader))
+                .isEmpty();
+        assertThat(LockProgress.check(keep, killed, List.of(listing(0, 1, 0, 35)), newLeader))
+                .as("a holder that has registered the instance")
+                .isEmpty();
     }
 
     private static LockCall call(Purpose purpose, int from, int until, Result result) {

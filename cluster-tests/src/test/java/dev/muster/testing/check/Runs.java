@@ -54,9 +54,19 @@ final class Runs {
         return new Listing("jobs", epoch, token, span(from, until), false);
     }
 
-    /** A listing that an operator has ended. */
+    /** A listing that an operator has ended without waiting for its holder. */
     static Listing removed(long token, int from, int until) {
         return new Listing("jobs", 0, token, span(from, until), true);
+    }
+
+    /** A lock that the service has granted. */
+    static Listing granted(String contender, long token, int from, int until) {
+        return new Listing("jobs", 0, token, span(from, until), false, Span.OPEN, contender);
+    }
+
+    /** A lock that the service has granted, and that has waited for its holder after it was taken away. */
+    static Listing revoked(long token, int from, int revoked, int until) {
+        return new Listing("jobs", 0, token, span(from, until), false, at(revoked), "a");
     }
 
     static Tenure tenure(String client, long token, int from, int until, End end) {

@@ -21,7 +21,12 @@ final class EarlierRelease {
 
     /** Returns the first release, 0.1.0. Skips the test if the git history does not contain it. */
     static Release first() throws IOException, InterruptedException {
-        return build(SCRIPT, "0.1.0");
+        return named("0.1.0");
+    }
+
+    /** Returns the release with this version. Skips the test if the git history does not contain it. */
+    static Release named(String version) throws IOException, InterruptedException {
+        return build(SCRIPT, version);
     }
 
     private static Release build(String... command) throws IOException, InterruptedException {

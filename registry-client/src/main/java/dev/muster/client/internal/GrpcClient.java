@@ -40,9 +40,11 @@ import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.event.GrpcEventLog;
 import dev.muster.client.internal.keyspace.GrpcKeyspaces;
 import dev.muster.client.internal.keyspace.PrefetchedKeys;
+import dev.muster.client.internal.lock.GrpcLockAdmin;
 import dev.muster.client.internal.lock.GrpcLocks;
-import dev.muster.client.internal.lock.LockAttempt;
+import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.lock.legacy.InstanceLockAdmin;
+import dev.muster.client.internal.lock.legacy.LockInstances;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
@@ -71,6 +73,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -78,6 +81,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +140,16 @@ public final class GrpcClient implements MusterClient {
     /** Creates a client that takes its time and threads from the loop, and its channels from the connector. */
     public GrpcClient(
             ClientOptions options, EventLoop loop, RandomGenerator random, Function<String, ManagedChannel> connector) {
+        this(options, loop, random, () -> new UUID(random.nextLong(), random.nextLong()), connector);
+    }
+
+    /** Two processes that get the same value from {@code unique} can hold the same lock. */
+    private GrpcClient(
+            ClientOptions options,
+            EventLoop loop,
+            RandomGenerator random,
+            Supplier<UUID> unique,
+            Function<String, ManagedChannel> connector) {
         this.options = options;
         this.loop = loop;
         this.blocking = new BlockingCalls(loop, options.requestTimeout());
@@ -168,9 +182,10 @@ public final class GrpcClient implements MusterClient {
         events = new GrpcEventLog(
                 loop, blocking, nodePool, calls, callbacks, random, options.namespace(), this::submitWrite);
         locks = new GrpcLocks(
-                new GrpcLocks.Dependencies(loop, calls, home, blocking, random, options.requestTimeout()),
+                new LockContext(loop, calls, home, blocking, random, options.requestTimeout()),
                 options.clientName(),
-                name -> view(LockAttempt.NAMESPACE, name, null, loop::execute));
+                unique,
+                name -> view(LockInstances.NAMESPACE, name, null, loop::execute));
         backups = new GrpcBackups(loop, blocking, nodePool, options.requestTimeout(), random);
     }
 
@@ -186,6 +201,7 @@ public final class GrpcClient implements MusterClient {
                 options,
                 loop,
                 random,
+                UUID::randomUUID,
                 address -> ChannelFactory.connect(
                         address,
                         addressOffset.getAndIncrement(),
@@ -460,7 +476,7 @@ public final class GrpcClient implements MusterClient {
     @Override
     public LockAdmin lockAdmin() {
         checkOpen();
-        return new InstanceLockAdmin(this);
+        return new GrpcLockAdmin(calls, blocking, new InstanceLockAdmin(this));
     }
 
     @Override

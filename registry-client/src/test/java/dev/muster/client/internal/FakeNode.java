@@ -37,6 +37,7 @@ import dev.muster.v1.WatchGrpc;
 import dev.muster.v1.WatchRequest;
 import dev.muster.v1.WatchResponse;
 import io.grpc.Attributes;
+import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
@@ -49,6 +50,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -59,6 +61,9 @@ import java.util.function.Function;
 /** A scripted node on a real port. Tests take the streams that clients open, and define the answers to unary calls. */
 public final class FakeNode implements AutoCloseable {
     public static final long TIMEOUT_SECONDS = 20;
+
+    /** As many as a real node accepts. */
+    private static final int CALLS_PER_CONNECTION = 128;
 
     /** The number of connections that clients have opened. */
     final AtomicInteger connections = new AtomicInteger();
@@ -73,7 +78,7 @@ public final class FakeNode implements AutoCloseable {
     };
     public volatile Function<RegisterRequest, RegisterResponse> register =
             request -> RegisterResponse.getDefaultInstance();
-    volatile Function<ListServicesRequest, ListServicesResponse> listServices =
+    public volatile Function<ListServicesRequest, ListServicesResponse> listServices =
             request -> ListServicesResponse.getDefaultInstance();
     public volatile Function<GrantLeaseRequest, GrantLeaseResponse> grantLease =
             request -> GrantLeaseResponse.getDefaultInstance();
@@ -86,10 +91,19 @@ public final class FakeNode implements AutoCloseable {
 
     private final InetAddress host;
     private final int port;
+    private List<BindableService> furtherServices = List.of();
     private Server server;
 
     public FakeNode() {
         this(InetAddress.getLoopbackAddress());
+    }
+
+    /** Offers a further service. */
+    public FakeNode(BindableService service) {
+        host = InetAddress.getLoopbackAddress();
+        furtherServices = List.of(service);
+        server = start(FreePorts.next());
+        port = server.getPort();
     }
 
     /** Uses another address of this machine. */
@@ -175,6 +189,10 @@ public final class FakeNode implements AutoCloseable {
                     .addService(new Registry())
                     .addService(new Cluster())
                     .addService(new Leases())
+                    .addServices(furtherServices.stream()
+                            .map(BindableService::bindService)
+                            .toList())
+                    .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION)
                     .addTransportFilter(new ServerTransportFilter() {
                         @Override
                         public Attributes transportReady(Attributes attributes) {

@@ -85,11 +85,12 @@ public final class Application {
         List<String> rotated = new ArrayList<>(endpoints);
         Collections.rotate(rotated, random.nextInt(rotated.size()));
         Duration timeout = REQUEST_TIMEOUTS.get(random.nextInt(REQUEST_TIMEOUTS.size()));
-        ClientProcess started =
-                new ClientProcess(stage, name, options(name + "-" + ++starts, rotated, timeout, random.nextInt(4) > 0));
+        boolean oldLocks = random.nextInt(4) == 0;
+        ClientProcess started = new ClientProcess(
+                stage, name, options(name + "-" + ++starts, rotated, timeout, random.nextInt(4) > 0), oldLocks);
         started.setDisturbed(disturbances > 0);
         started.trace("starts with " + rotated + ", a request timeout of " + timeout.toMillis() + " ms"
-                + (started.options.discovery() ? "" : ", no discovery"));
+                + (started.options.discovery() ? "" : ", no discovery") + (oldLocks ? ", locks of 0.3.0" : ""));
         startActivities(started);
         return started;
     }

@@ -5,10 +5,18 @@ import dev.muster.client.ClientOptions;
 import dev.muster.client.MusterException;
 import dev.muster.client.internal.GrpcClient;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.testing.WithoutLockService;
 import dev.muster.testing.history.Periods;
 import dev.muster.testing.history.Sighting;
 import dev.muster.testing.history.Span;
 import dev.muster.testing.simulation.kernel.Host;
+import io.grpc.CallOptions;
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,23 +41,56 @@ final class ClientProcess {
     private boolean disturbed;
     private long resumed = Long.MIN_VALUE;
 
-    /** Starts a process on a machine. The name of the client has to be unique in the run. */
-    ClientProcess(Stage stage, String machine, ClientOptions options) {
+    /**
+     * Starts a process on a machine. The name of the client has to be unique in the run.
+     *
+     * @param oldLocks whether the process holds locks as release 0.3.0 does
+     */
+    ClientProcess(Stage stage, String machine, ClientOptions options, boolean oldLocks) {
         this.stage = stage;
         this.options = options;
         this.host = stage.scheduler.newHost(machine);
         this.loop = new SimulatedLoop(host);
+        ClientInterceptor locks = oldLocks
+                ? new WithoutLockService()
+                : new QueueRecorder(options.clientName(), stage.scheduler::nanoTime, stage.observations.queueCalls);
         this.client = new GrpcClient(
                 options,
                 loop,
                 new SplittableRandom(random().nextLong()),
-                address -> stage.network.connect(host, address));
+                address -> stage.network.connect(host, address, locks));
         stage.observations.clients.add(new Observations.Client(options, health));
         updateHealth();
     }
 
     String name() {
         return options.clientName();
+    }
+
+    /** Makes one call past the client, at any of its endpoints. */
+    <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
+        ManagedChannel channel = stage.network.connect(host, anyOf(options.endpoints()));
+        CallOptions limited = CallOptions.DEFAULT.withDeadline(loop.deadlineAfter(options.requestTimeout()));
+        CompletableFuture<R> answer = new CompletableFuture<>();
+        ClientCalls.asyncUnaryCall(channel.newCall(method, limited), request, new StreamObserver<R>() {
+            @Override
+            public void onNext(R response) {
+                answer.complete(response);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                channel.shutdown();
+                answer.completeExceptionally(
+                        ErrorMapper.exception(ErrorMapper.callFailure(failure).error()));
+            }
+
+            @Override
+            public void onCompleted() {
+                channel.shutdown();
+            }
+        });
+        return answer;
     }
 
     // ---- life -------------------------------------------------------------------------------------------------------

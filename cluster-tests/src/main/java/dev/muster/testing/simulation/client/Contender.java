@@ -4,7 +4,7 @@ package dev.muster.testing.simulation.client;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.MusterLock;
-import dev.muster.client.internal.lock.HeldLock;
+import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.testing.check.Patience;
 import dev.muster.testing.history.LockCall.Purpose;
 import dev.muster.testing.history.LockCall.Result;
@@ -129,12 +129,13 @@ final class Contender {
         tryOnce(
                 ownLock(),
                 held -> process.after(process.millis(0, 3_000), () -> {
-                    switch (process.random().nextInt(3)) {
+                    switch (process.random().nextInt(4)) {
                         case 0 -> process.when(held.keepFor(process.seconds(1, 10)), (done, failure) -> runJobs());
                         case 1 ->
                             process.when(
                                     held.keepFor(process.seconds(10, 60)),
                                     (done, failure) -> held.releaseAfter(process.seconds(0, 5), this::runJobs));
+                        case 2 -> process.when(held.keepFor(process.seconds(20, 60)), (done, failure) -> runJobs());
                         default -> closeDuringKeep(held);
                     }
                 }));

@@ -10,6 +10,7 @@ import dev.muster.testing.check.Exclusion;
 import dev.muster.testing.check.IssuedNumbers;
 import dev.muster.testing.check.LeaseTimes;
 import dev.muster.testing.check.Linearizability;
+import dev.muster.testing.check.LockOrder;
 import dev.muster.testing.check.LockProgress;
 import dev.muster.testing.check.Patience;
 import dev.muster.testing.check.Progress;
@@ -149,6 +150,7 @@ final class Judge {
                 observations.holdings.stream().map(Holding::tenure).toList();
         violations.addAll(Exclusion.check(tenures, listings));
         violations.addAll(LockProgress.check(observations.lockCalls, tenures, listings, conditions));
+        violations.addAll(LockOrder.check(observations.queueCalls, listings, conditions));
         violations.addAll(Restores.checkLocks(listings, conditions));
         violations.addAll(Restores.checkClients(Stream.concat(
                         observations.sightings.stream(),

@@ -9,6 +9,7 @@ import dev.muster.testing.history.LockCall.Purpose;
 import dev.muster.testing.history.LockCall.Result;
 import dev.muster.testing.history.OutdatedView;
 import dev.muster.testing.history.Periods;
+import dev.muster.testing.history.QueueCall;
 import dev.muster.testing.history.RegistrationHistory;
 import dev.muster.testing.history.Sighting;
 import dev.muster.testing.history.Span;
@@ -34,6 +35,7 @@ final class Observations {
     final List<OutdatedView> outdatedViews = new ArrayList<>();
     final List<Holding> holdings = new ArrayList<>();
     final List<LockCall> lockCalls = new ArrayList<>();
+    final List<QueueCall> queueCalls = new ArrayList<>();
     final List<Long> repairs = new ArrayList<>();
     final List<Sighting> sightings = new ArrayList<>();
     /** The numbers that were taken one by one. */

@@ -34,6 +34,8 @@ enum Occurrence {
     CLIENT_CLOSED,
     CLIENT_OF_LEADER_CLOSED,
     LOCK_TAKEN_AWAY,
+    LOCK_REVOKED,
+    LOCK_REVOKED_AT_ONCE,
     INSTANCE_REMOVED;
 
     private final String title = name().toLowerCase(Locale.ROOT).replace('_', ' ');

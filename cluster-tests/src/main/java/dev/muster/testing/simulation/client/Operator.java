@@ -2,11 +2,17 @@
 package dev.muster.testing.simulation.client;
 
 import dev.muster.client.Change;
+import dev.muster.client.InstanceKey;
 import dev.muster.client.Key;
 import dev.muster.client.KeyspaceSpec;
+import dev.muster.core.LockState;
+import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.keyspace.Keyspace;
+import dev.muster.v1.LocksGrpc;
+import dev.muster.v1.RevokeLockRequest;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** Creates the keyspaces and resumes one after each restore. Now and then it takes a lock away, or removes an instance. Not thread-safe. */
 final class Operator {
@@ -56,28 +62,59 @@ final class Operator {
 
     private void removeLater() {
         process.beginAfter(process.seconds(5, 40), () -> {
-            boolean lock = process.chance(75);
-            List<Truth.Incarnation> listed = truth.listed().stream()
-                    .filter(incarnation -> incarnation.isLock() == lock)
-                    .toList();
-            if (!listed.isEmpty()) {
-                remove(process.anyOf(listed));
+            List<LockState> locks = truth.currentLocks();
+            List<Truth.Incarnation> instances = truth.listed();
+            if (process.chance(75) && !locks.isEmpty()) {
+                takeAway(process.anyOf(locks));
+            } else if (!instances.isEmpty()) {
+                Truth.Incarnation instance = process.anyOf(instances);
+                truth.removing(instance);
+                deregister(instance.key(), instance.number(), Occurrence.INSTANCE_REMOVED);
             }
             removeLater();
         });
     }
 
-    private void remove(Truth.Incarnation incarnation) {
-        truth.removing(incarnation);
-        process.trace("removes " + incarnation.key());
-        process.when(
-                process.client.writeDirectAsync(new Change.Deregister(incarnation.key(), incarnation.number())),
-                (done, failure) -> {
-                    if (done != null) {
-                        process.note(
-                                incarnation.isLock() ? Occurrence.LOCK_TAKEN_AWAY : Occurrence.INSTANCE_REMOVED,
-                                incarnation.key().toString());
-                    }
-                });
+    private void takeAway(LockState lock) {
+        if (lock.state().featureLevel() >= Locks.FEATURE_LEVEL && process.chance(70)) {
+            revoke(lock, process.chance(25));
+            return;
+        }
+        // With its incarnation, this is how a holder that has registered the instance releases the lock.
+        if (lock.hold() == null) {
+            truth.removing(lock);
+        }
+        InstanceKey key = InstanceKey.of(Locks.NAMESPACE, lock.name(), Locks.HOLDER);
+        deregister(key, lock.incarnation(), Occurrence.LOCK_TAKEN_AWAY);
+    }
+
+    private void revoke(LockState lock, boolean now) {
+        if (now) {
+            truth.removing(lock);
+        }
+        process.trace("revokes " + lock.name() + " with token " + lock.token() + (now ? " at once" : ""));
+        RevokeLockRequest request = RevokeLockRequest.newBuilder()
+                .setName(lock.name())
+                .setToken(lock.token())
+                .setNow(now)
+                .build();
+        noteWhenDone(
+                process.call(LocksGrpc.getRevokeMethod(), request),
+                now ? Occurrence.LOCK_REVOKED_AT_ONCE : Occurrence.LOCK_REVOKED,
+                lock.name());
+    }
+
+    private void deregister(InstanceKey key, long incarnation, Occurrence occurrence) {
+        process.trace("removes " + key);
+        noteWhenDone(
+                process.client.writeDirectAsync(new Change.Deregister(key, incarnation)), occurrence, key.toString());
+    }
+
+    private void noteWhenDone(CompletableFuture<?> call, Occurrence occurrence, String details) {
+        process.when(call, (done, failure) -> {
+            if (done != null) {
+                process.note(occurrence, details);
+            }
+        });
     }
 }

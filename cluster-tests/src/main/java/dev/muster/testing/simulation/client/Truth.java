@@ -2,7 +2,8 @@
 package dev.muster.testing.simulation.client;
 
 import dev.muster.client.InstanceKey;
-import dev.muster.client.internal.lock.LockAttempt;
+import dev.muster.core.LockState;
+import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
@@ -32,13 +33,10 @@ final class Truth {
     private final List<Long> terms = new ArrayList<>();
     private final List<Entry> entries = new ArrayList<>();
     private final Set<Incarnation> removed = new HashSet<>();
+    private final Set<LockTruth.Grant> removedLocks = new HashSet<>();
 
-    /** One registration of an instance or a lock. */
-    record Incarnation(InstanceKey key, long number) {
-        boolean isLock() {
-            return key.namespace().equals(LockAttempt.NAMESPACE);
-        }
-    }
+    /** One registration of an instance that is no lock. */
+    record Incarnation(InstanceKey key, long number) {}
 
     /** The time for which a cluster listed an incarnation. */
     private static final class Entry {
@@ -63,11 +61,13 @@ final class Truth {
         private final Map<String, NavigableMap<Long, Long>> changeTimes = new HashMap<>();
 
         private final Map<InstanceKey, Entry> listed = new LinkedHashMap<>();
+        private final LockTruth locks = new LockTruth();
         private RegistryState state;
 
         Epoch(RegistryState first) {
             state = first;
             terms.add(began);
+            locks.advance(first, began);
             for (ServiceEntry service : first.catalog().services()) {
                 for (InstanceRecord instance : service.instances()) {
                     InstanceKey key = InstanceKey.of(service.namespace(), service.service(), instance.id());
@@ -84,6 +84,7 @@ final class Truth {
                 for (EventRecord event : next.events().from(state.events().lastSequence() + 1)) {
                     apply(event.toEvent());
                 }
+                locks.advance(next, clock.getAsLong());
                 state = next;
             }
         }
@@ -105,6 +106,9 @@ final class Truth {
 
         private void change(Incarnation incarnation, long revision, boolean present) {
             InstanceKey key = incarnation.key();
+            if (key.namespace().equals(Locks.NAMESPACE)) {
+                return;
+            }
             long now = clock.getAsLong();
             changes.add(new Change(revision, key.service(), key.id(), present));
             changeTimes
@@ -145,6 +149,22 @@ final class Truth {
         removed.add(incarnation);
     }
 
+    /** Records that an operator asks to end a lock without waiting for its holder. */
+    void removing(LockState lock) {
+        removedLocks.add(new LockTruth.Grant(lock.name(), lock.token()));
+    }
+
+    /** The locks of the newest cluster that are not free. */
+    List<LockState> currentLocks() {
+        if (epochs.isEmpty()) {
+            return List.of();
+        }
+        Epoch newest = epochs.get(newestEpoch());
+        return newest.locks.names().stream()
+                .map(name -> LockState.of(newest.state, name))
+                .toList();
+    }
+
     /** The number of clusters that have begun. */
     int epochCount() {
         return epochs.size();
@@ -175,7 +195,7 @@ final class Truth {
         return epochs.get(epoch).changes;
     }
 
-    /** The locks and running registrations that the newest cluster lists. */
+    /** The running registrations that the newest cluster lists. */
     List<Incarnation> listed() {
         return epochs.isEmpty()
                 ? List.of()
@@ -202,23 +222,19 @@ final class Truth {
     }
 
     List<Listing> locks() {
-        return entries.stream()
-                .filter(entry -> entry.incarnation.isLock())
-                .map(this::listing)
+        return epochs.stream()
+                .flatMap(epoch -> epoch.locks.listings(epoch.index, removedLocks).stream())
                 .toList();
     }
 
     List<Listing> registrations() {
-        return entries.stream()
-                .filter(entry -> !entry.incarnation.isLock())
-                .map(this::listing)
-                .toList();
+        return entries.stream().map(this::listing).toList();
     }
 
     private Listing listing(Entry entry) {
         InstanceKey key = entry.incarnation.key();
         return new Listing(
-                entry.incarnation.isLock() ? key.service() : key.service() + "/" + key.id(),
+                key.service() + "/" + key.id(),
                 entry.epoch,
                 (state(entry.epoch).epochOrdinal() << TOKEN_SHIFT) + entry.incarnation.number(),
                 new Span(entry.from, entry.until),

@@ -4,7 +4,10 @@ package dev.muster.testing.simulation.network;
 import dev.muster.server.peer.ChannelPool;
 import dev.muster.testing.simulation.kernel.Host;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -36,6 +39,7 @@ final class SimulatedChannel extends ManagedChannel {
     private final SimulatedNetwork network;
     private final Host host;
     private final String address;
+    private final Channel intercepted;
     private final Set<ClientEnd<?, ?>> calls = new LinkedHashSet<>();
     private final Queue<ClientEnd<?, ?>> waiting = new ArrayDeque<>();
     private ConnectivityState state = ConnectivityState.IDLE;
@@ -45,15 +49,28 @@ final class SimulatedChannel extends ManagedChannel {
     private boolean connecting;
     private boolean shutdown;
 
-    SimulatedChannel(SimulatedNetwork network, Host host, String address) {
+    SimulatedChannel(SimulatedNetwork network, Host host, String address, List<ClientInterceptor> interceptors) {
         this.network = network;
         this.host = host;
         this.address = address;
+        this.intercepted = ClientInterceptors.intercept(new Wire(), interceptors);
     }
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-        return new ClientEnd<>(this, host, method, options);
+        return intercepted.newCall(method, options);
+    }
+
+    private final class Wire extends Channel {
+        @Override
+        public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            return new ClientEnd<>(SimulatedChannel.this, host, method, options);
+        }
+
+        @Override
+        public String authority() {
+            return address;
+        }
     }
 
     void start(ClientEnd<?, ?> call) {

@@ -3,6 +3,7 @@ package dev.muster.testing.simulation.network;
 
 import dev.muster.testing.simulation.kernel.Host;
 import dev.muster.testing.simulation.kernel.Scheduler;
+import io.grpc.ClientInterceptor;
 import io.grpc.HandlerRegistry;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
@@ -54,8 +55,8 @@ public final class SimulatedNetwork {
     }
 
     /** Creates a channel. It connects on first use. */
-    public ManagedChannel connect(Host from, String address) {
-        return new SimulatedChannel(this, from, address);
+    public ManagedChannel connect(Host from, String address, ClientInterceptor... interceptors) {
+        return new SimulatedChannel(this, from, address, List.of(interceptors));
     }
 
     /** The machine with this address, by which cuts know it. An address at which nobody has ever listened is its own machine. */

@@ -21,6 +21,9 @@ final class AnswerGuard {
     /** The nodes whose last answer was admitted. */
     private final Set<String> admittedNodes = new HashSet<>();
 
+    /** The nodes whose last answer was not admitted. */
+    private final Set<String> refusedNodes = new HashSet<>();
+
     private long admittedEpoch;
 
     AnswerGuard(Supplier<HomeCluster> home, NodePool nodePool) {
@@ -30,21 +33,31 @@ final class AnswerGuard {
 
     /** Returns whether the node has to show its status before it gets a request. */
     boolean doubts(String address) {
-        return home.get().knowsOtherClusters()
-                && !(admittedEpoch == home.get().epochId() && admittedNodes.contains(address));
+        return (home.get().knowsOtherClusters() || refusedNodes.contains(address)) && !knows(address);
+    }
+
+    /** Returns whether the last answer of the node came from the cluster of the client. */
+    boolean knows(String address) {
+        return admittedEpoch == home.get().epochId() && admittedNodes.contains(address);
     }
 
     /** Returns whether the client may use this answer of the node. An answer without an epoch proves nothing, and passes. */
     boolean admits(String address, Object answer) {
-        Header header = header(answer);
+        return admits(address, answer instanceof StatusResponse status ? status.getClusterId() : "", header(answer));
+    }
+
+    /** Like {@link #admits(String, Object)}. {@code clusterId} is empty if the answer names none. */
+    boolean admits(String address, String clusterId, Header header) {
         if (header.getEpochId() == 0) {
             return true;
         }
-        String clusterId = answer instanceof StatusResponse status ? status.getClusterId() : "";
         if (!home.get().admits(address, Epoch.of(clusterId, header))) {
             admittedNodes.remove(address);
+            refusedNodes.retainAll(nodePool.addresses());
+            refusedNodes.add(address);
             return false;
         }
+        refusedNodes.remove(address);
         if (admittedEpoch != header.getEpochId()) {
             admittedEpoch = header.getEpochId();
             admittedNodes.clear();

@@ -52,6 +52,9 @@ public final class HomeCluster {
         /** The client has left its cluster. Sessions and resume tokens are invalid. */
         void clusterLeft(String reason);
 
+        /** Unary calls go on with a later restore than the cluster that they have used. No stream was bound to that cluster. */
+        default void successorMet() {}
+
         /** Only other clusters serve, and the client does not follow them. Repeated while this lasts. */
         default void clusterMissing(MusterException problem) {}
     }
@@ -141,6 +144,8 @@ public final class HomeCluster {
             adopt(answering);
             if (bound) {
                 leave("a later restore than cluster " + left + " has answered", false);
+            } else {
+                listeners.forEach(Listener::successorMet);
             }
         }
         return true;

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nodes that a client knows, with at most one usable channel to each.
+ * The nodes that a client knows, with at most one usable set of channels to each.
  *
  * <p>It selects the node for a session: the leader if one was reported, otherwise one candidate after the other. It
  * also selects the node for reads and views: any one, for as long as it works.
@@ -62,13 +62,13 @@ public final class NodePool {
     private boolean started;
     private boolean closed;
 
-    /** A channel to a node, and when it was opened or last delivered an answer. */
+    /** The channels to a node, and when they were opened or last delivered an answer. */
     private static final class OpenChannel {
-        private final ManagedChannel channel;
+        private final NodeChannels channels;
         private long aliveNanos;
 
-        OpenChannel(ManagedChannel channel, long now) {
-            this.channel = channel;
+        OpenChannel(NodeChannels channels, long now) {
+            this.channels = channels;
             this.aliveNanos = now;
         }
     }
@@ -119,6 +119,11 @@ public final class NodePool {
      * @throws MusterException if the client is closed
      */
     public Channel channel(String address) {
+        return channels(address).first();
+    }
+
+    /** Like {@link #channel}, with those for calls that wait. */
+    NodeChannels channels(String address) {
         if (closed) {
             throw ErrorMapper.clientClosed();
         }
@@ -126,8 +131,10 @@ public final class NodePool {
             started = true;
             refreshMembers.run();
         }
-        return openChannels.computeIfAbsent(address, to -> new OpenChannel(channelFactory.apply(to), loop.nanoTime()))
-                .channel;
+        return openChannels.computeIfAbsent(
+                        address,
+                        to -> new OpenChannel(new NodeChannels(() -> channelFactory.apply(to)), loop.nanoTime()))
+                .channels;
     }
 
     /** Records that the node has answered a call on its current channel. */
@@ -223,7 +230,7 @@ public final class NodePool {
         OpenChannel open = openChannels.get(address);
         return open != null
                 && loop.nanoTime() - open.aliveNanos < AVOID_TIME.toNanos()
-                && switch (open.channel.getState(false)) {
+                && switch (open.channels.first().getState(false)) {
                     case CONNECTING, READY -> true;
                     case IDLE, TRANSIENT_FAILURE, SHUTDOWN -> false;
                 };
@@ -281,7 +288,7 @@ public final class NodePool {
     /** Closes all channels immediately. */
     public void close() {
         closed = true;
-        openChannels.values().forEach(open -> closingChannels.add(open.channel));
+        openChannels.values().forEach(open -> closingChannels.addAll(open.channels.all()));
         openChannels.clear();
         closingChannels.forEach(ManagedChannel::shutdownNow);
     }
@@ -299,7 +306,7 @@ public final class NodePool {
         OpenChannel open = openChannels.remove(address);
         closingChannels.removeIf(ManagedChannel::isTerminated);
         if (open != null) {
-            closingChannels.add(open.channel.shutdown());
+            open.channels.all().forEach(channel -> closingChannels.add(channel.shutdown()));
         }
     }
 }

@@ -9,6 +9,7 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -51,16 +52,35 @@ final class Race<R> {
     private final Backoff backoff;
     private final Function<UnaryCalls.Node, CompletableFuture<R>> operation;
     private final Supplier<Optional<CompletableFuture<?>>> outage;
+    private final Plan plan;
+
+    /** The time between the moment at which an answer is due and the deadline. */
     private final Duration time;
+
     private final CompletableFuture<R> result;
     private final String firstAddress;
+
+    /** The calls that were sent. */
+    private final List<CompletableFuture<?>> steps = new ArrayList<>();
 
     private String nextAddress;
     private EventLoop.Timer nextAttempt = () -> {};
     private String problem;
+    private boolean metOtherCluster;
     private boolean waitsForNode;
 
-    /** Completing {@code result} ends the race. While no node can be reached, {@code outage} gives what to wait for. */
+    /** Selects the node at which races begin. */
+    interface Route {
+        String first();
+
+        /** Records which node has given the result of a race. */
+        void won(String first, String winner);
+    }
+
+    /** No node counts as slow before {@code dueNanos}, because the operation may wait there until then. */
+    record Plan(Route route, long dueNanos, long deadlineNanos) {}
+
+    /** Completing {@code result} ends the race, and cancelling it also its calls. While no node can be reached, {@code outage} gives what to wait for. */
     Race(
             EventLoop loop,
             NodePool nodePool,
@@ -68,7 +88,7 @@ final class Race<R> {
             Backoff backoff,
             Function<UnaryCalls.Node, CompletableFuture<R>> operation,
             Supplier<Optional<CompletableFuture<?>>> outage,
-            long deadlineNanos,
+            Plan plan,
             CompletableFuture<R> result) {
         this.loop = loop;
         this.nodePool = nodePool;
@@ -76,18 +96,29 @@ final class Race<R> {
         this.backoff = backoff;
         this.operation = operation;
         this.outage = outage;
-        this.time = Duration.ofNanos(Math.max(0, deadlineNanos - loop.nanoTime()));
+        this.plan = plan;
+        this.time = Duration.ofNanos(Math.max(0, plan.deadlineNanos() - plan.dueNanos()));
         this.result = result;
-        this.firstAddress = nodePool.readAddress();
+        this.firstAddress = plan.route().first();
         this.nextAddress = firstAddress;
-        this.problem = firstAddress + ": no answer in time";
+        this.problem = "";
     }
 
     void start() {
-        EventLoop.Timer end =
-                loop.schedule(time, () -> fail(new MusterException(Reason.UNAVAILABLE, Fate.NOT_APPLIED, problem)));
-        Futures.whenDone(result, (value, failure) -> end.cancel());
+        EventLoop.Timer end = loop.schedule(untilDue().plus(time), this::timeOut);
+        Futures.whenDone(result, (value, failure) -> {
+            end.cancel();
+            nextAttempt.cancel();
+            if (result.isCancelled()) {
+                steps.forEach(step -> step.cancel(false));
+            }
+        });
         attempt();
+    }
+
+    private void timeOut() {
+        String detail = problem.isEmpty() ? firstAddress + ": no answer in time" : problem;
+        fail(new MusterException(Reason.UNAVAILABLE, Fate.NOT_APPLIED, detail));
     }
 
     void fail(MusterException failure) {
@@ -117,7 +148,7 @@ final class Race<R> {
         String address = nextAddress;
         List<String> addresses = nodePool.addresses();
         nextAddress = addresses.get((addresses.indexOf(address) + 1) % addresses.size());
-        attemptAfter(patience());
+        attemptAfter(untilDue().plus(patience()));
         CompletableFuture<R> attempt =
                 CompletableFuture.completedFuture(new Attempt(address)).thenCompose(operation);
         Futures.whenDone(attempt, (value, failure) -> attemptEnded(address, value, failure));
@@ -128,14 +159,15 @@ final class Race<R> {
             return;
         }
         if (failure instanceof MusterException refusal && TRANSIENT_REASONS.contains(refusal.reason())) {
-            problem = refusal.detail();
+            // Another cluster that answers explains more than the nodes that do not.
+            if (refusal.reason() == Reason.WRONG_CLUSTER || !metOtherCluster) {
+                metOtherCluster = refusal.reason() == Reason.WRONG_CLUSTER;
+                problem = refusal.detail();
+            }
             attemptAfter(shorter(backoff.next(), patience()));
             return;
         }
-        nextAttempt.cancel();
-        if (!address.equals(firstAddress)) {
-            nodePool.preferForReads(address);
-        }
+        plan.route().won(firstAddress, address);
         if (failure == null) {
             result.complete(value);
         } else {
@@ -148,13 +180,17 @@ final class Race<R> {
         nextAttempt = loop.schedule(pause, this::retry);
     }
 
+    private Duration untilDue() {
+        return Duration.ofNanos(Math.max(0, plan.dueNanos() - loop.nanoTime()));
+    }
+
     private Duration patience() {
         return longer(MIN_PATIENCE, shorter(time.dividedBy(TURNS), MAX_PATIENCE));
     }
 
     /** The only address may stand for several nodes, and only a timeout makes the pool connect to another one of them. */
     private Duration callTimeout() {
-        return longer(MIN_CALL_TIMEOUT, nodePool.addresses().size() == 1 ? time.dividedBy(2) : time);
+        return untilDue().plus(longer(MIN_CALL_TIMEOUT, nodePool.addresses().size() == 1 ? time.dividedBy(2) : time));
     }
 
     private static Duration shorter(Duration first, Duration second) {
@@ -174,12 +210,19 @@ final class Race<R> {
         }
 
         @Override
+        public String address() {
+            return address;
+        }
+
+        @Override
         public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
             if (result.isDone()) {
                 return CompletableFuture.failedFuture(new CancellationException());
             }
             CompletableFuture<A> answer = new CompletableFuture<>();
-            CompletableFuture<A> call = calls.step(address, method, request, callTimeout());
+            CompletableFuture<A> call = calls.step(
+                    address, method, request, callTimeout(), !untilDue().isZero());
+            steps.add(call);
             Futures.whenDone(call, (value, failure) -> loop.execute(() -> Futures.forward(call, answer)));
             return answer;
         }

@@ -13,6 +13,8 @@ import dev.muster.v1.Reason;
 import dev.muster.v1.StatusRequest;
 import dev.muster.v1.StatusResponse;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -53,6 +55,8 @@ public final class UnaryCalls {
     private final Duration timeout;
     private final RandomGenerator random;
     private final AnswerGuard guard;
+    private final LeaderCalls leader;
+    private final Race.Route toReadNode = new ToReadNode();
 
     /** This field and those below are confined to the event loop. */
     private final Set<Call<?, ?>> activeCalls = new LinkedHashSet<>();
@@ -69,6 +73,8 @@ public final class UnaryCalls {
 
     /** The node of one attempt of a {@link #race}. */
     public interface Node {
+        String address();
+
         /** Calls the node once. The result completes on the event loop. */
         <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request);
     }
@@ -80,6 +86,12 @@ public final class UnaryCalls {
         this.nodePool = nodePool;
         this.timeout = timeout;
         this.random = random;
+        this.leader = new LeaderCalls(loop, nodePool, this, guard);
+    }
+
+    /** Returns the races that begin at the leader. */
+    public LeaderCalls leader() {
+        return leader;
     }
 
     /** Reads from any node, and from the others if that one cannot answer. */
@@ -118,7 +130,7 @@ public final class UnaryCalls {
         return probe;
     }
 
-    private static CompletableFuture<StatusResponse> askForStatus(Node node) {
+    static CompletableFuture<StatusResponse> askForStatus(Node node) {
         return node.call(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 
@@ -128,8 +140,8 @@ public final class UnaryCalls {
             return Optional.empty();
         }
         if (reconnection.isDone()) {
-            reconnection =
-                    race(loop.nanoTime() + RECONNECTION_TIME.toNanos(), UnaryCalls::askForStatus, Optional::empty);
+            reconnection = race(
+                    plan(loop.nanoTime() + RECONNECTION_TIME.toNanos()), UnaryCalls::askForStatus, Optional::empty);
         }
         return Optional.of(reconnection);
     }
@@ -150,28 +162,42 @@ public final class UnaryCalls {
      * whatever the attempts have changed. Called on the event loop, where the operation runs and the result completes.
      */
     public <R> CompletableFuture<R> race(long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
-        return race(deadlineNanos, operation, this::reconnection);
+        return race(plan(deadlineNanos), operation);
+    }
+
+    private Race.Plan plan(long deadlineNanos) {
+        return new Race.Plan(toReadNode, loop.nanoTime(), deadlineNanos);
+    }
+
+    <R> CompletableFuture<R> race(Race.Plan plan, Function<Node, CompletableFuture<R>> operation) {
+        return race(plan, operation, this::reconnection);
     }
 
     private <R> CompletableFuture<R> race(
-            long deadlineNanos,
+            Race.Plan plan,
             Function<Node, CompletableFuture<R>> operation,
             Supplier<Optional<CompletableFuture<?>>> outage) {
         if (closed) {
             return CompletableFuture.failedFuture(ErrorMapper.clientClosed());
         }
         CompletableFuture<R> result = new CompletableFuture<>();
-        Race<R> race = new Race<>(loop, nodePool, this, backoff(), operation, outage, deadlineNanos, result);
+        Race<R> race = new Race<>(loop, nodePool, this, backoff(), operation, outage, plan, result);
         races.add(race);
         Futures.whenDone(result, (value, failure) -> races.remove(race));
         race.start();
         return result;
     }
 
-    /** One call of a race. It is repeated only if the node limits the rate of requests. */
-    <Q, R> CompletableFuture<R> step(String address, MethodDescriptor<Q, R> method, Q request, Duration limit) {
+    /**
+     * One call of a race. It is repeated only if the node limits the rate of requests. Cancelling the result cancels the call.
+     *
+     * @param waits whether the call may stay at the node for long
+     */
+    <Q, R> CompletableFuture<R> step(
+            String address, MethodDescriptor<Q, R> method, Q request, Duration limit, boolean waits) {
         Call<Q, R> call = new Call<>(method, request, true, address, loop.nanoTime() + limit.toNanos());
-        call.waitsForRateLimit = true;
+        call.isStep = true;
+        call.waits = waits;
         return start(call);
     }
 
@@ -191,6 +217,20 @@ public final class UnaryCalls {
         return call.answer;
     }
 
+    private final class ToReadNode implements Race.Route {
+        @Override
+        public String first() {
+            return nodePool.readAddress();
+        }
+
+        @Override
+        public void won(String first, String winner) {
+            if (!winner.equals(first)) {
+                nodePool.preferForReads(winner);
+            }
+        }
+    }
+
     /** One call with its attempts. Confined to the event loop. */
     private final class Call<Q, R> {
         private final MethodDescriptor<Q, R> method;
@@ -200,13 +240,17 @@ public final class UnaryCalls {
         private final CompletableFuture<R> answer = new CompletableFuture<>();
         private final long deadline;
         private final Backoff backoff = backoff();
-        private boolean waitsForRateLimit;
+        private boolean isStep;
+        private boolean waits;
+        private NodeChannels.@Nullable Lane lane;
         private int tooOldAnswers;
         private @Nullable CallFailure lastAnswer;
         /** Whether any attempt has passed a message to a connection. Set on gRPC's thread. */
         private volatile boolean sent;
         /** The node of the current attempt. The next one begins after the end of this one. */
         private String address = "";
+
+        private @Nullable ClientCall<?, ?> current;
 
         Call(MethodDescriptor<Q, R> method, Q request, boolean read, @Nullable String fixedAddress, long deadline) {
             this.method = method;
@@ -226,6 +270,10 @@ public final class UnaryCalls {
                     answer,
                     (value, failure) -> loop.execute(() -> {
                         activeCalls.remove(this);
+                        leaveLane();
+                        if (isWithdrawn() && current != null) {
+                            current.cancel("the caller has given up", null);
+                        }
                         if (value != null) {
                             nodePool.answered(address);
                             unreachable.clear();
@@ -234,6 +282,10 @@ public final class UnaryCalls {
                         }
                     }));
             attempt();
+        }
+
+        private boolean isWithdrawn() {
+            return isStep && answer.isCancelled();
         }
 
         void cancel() {
@@ -306,7 +358,9 @@ public final class UnaryCalls {
                     .withDeadline(loop.deadlineAfter(limit))
                     .withStreamTracerFactory(new SendTracer(() -> sent = true));
             try {
-                ClientCalls.asyncUnaryCall(nodePool.channel(address).newCall(called, options), message, observer);
+                ClientCall<S, A> call = channel().newCall(called, options);
+                ClientCalls.asyncUnaryCall(call, message, observer);
+                current = call;
             } catch (IllegalArgumentException e) {
                 answer.completeExceptionally(new MusterException(
                         MusterException.Reason.INVALID,
@@ -324,6 +378,22 @@ public final class UnaryCalls {
             }
         }
 
+        private Channel channel() {
+            if (!waits) {
+                return nodePool.channel(address);
+            }
+            leaveLane();
+            lane = nodePool.channels(address).enter();
+            return lane.channel();
+        }
+
+        private void leaveLane() {
+            if (lane != null) {
+                lane.leave();
+                lane = null;
+            }
+        }
+
         private Duration remainingTime() {
             Duration remaining = Duration.ofNanos(Math.max(1, deadline - loop.nanoTime()));
             return read && fixedAddress == null && attemptTimeout().compareTo(remaining) < 0
@@ -332,7 +402,11 @@ public final class UnaryCalls {
         }
 
         private void attemptFailed(CallFailure failure) {
-            if (failure.answered()) {
+            if (isWithdrawn()) {
+                return;
+            }
+            // A node that lacks the method has answered, too. The race goes on there with another one.
+            if (failure.answered() || (isStep && failure.error().getReason() == Reason.REASON_UNSUPPORTED)) {
                 lastAnswer = failure;
                 unreachable.clear();
                 nodePool.answered(address);
@@ -347,7 +421,7 @@ public final class UnaryCalls {
             Duration pause = pause(failure);
             boolean retry = fixedAddress == null
                     ? isRetryable(failure)
-                    : waitsForRateLimit && failure.error().getRetryAfterMillis() > 0;
+                    : isStep && failure.error().getRetryAfterMillis() > 0;
             // A write that runs into its deadline has an unknown outcome, while the fate is certain now.
             Duration needed = read ? pause : pause.plus(MIN_ATTEMPT_TIMEOUT);
             if (retry && deadline - loop.nanoTime() > needed.toNanos()) {

@@ -3,16 +3,13 @@ package dev.muster.client.internal.lock;
 
 import dev.muster.client.Candidate;
 import dev.muster.client.Election;
-import dev.muster.client.Endpoint;
-import dev.muster.client.LockHolder;
 import dev.muster.client.LockRequest;
-import dev.muster.client.LookupResult;
 import dev.muster.client.MusterLock;
-import dev.muster.client.ServiceInstance;
 import dev.muster.client.internal.connection.HomeCluster;
-import dev.muster.client.internal.connection.UnaryCalls;
-import dev.muster.client.internal.loop.BlockingCalls;
-import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.lock.hold.Bid;
+import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.client.internal.lock.hold.Hold;
+import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.view.LiveView;
@@ -25,53 +22,53 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /** The locks and elections of a client. Thread-safe. */
 public final class GrpcLocks {
-    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+    /** The time for the answer at the end of the wait. It is enough for an election. */
+    private static final Duration LAST_ANSWER = Duration.ofSeconds(3);
 
-    /** Limits the calls that wait at a silent node. */
-    private static final Duration LONGEST_RACE = Duration.ofSeconds(10);
-
-    private final Dependencies client;
+    private final LockContext client;
     private final String clientName;
-    private final Function<String, LiveView> views;
+    private final Protocols protocols;
 
     /** This field and those below are confined to the event loop. */
     private final Set<LockElection> elections = new LinkedHashSet<>();
 
-    private final Set<LockAttempt> attempts = new LinkedHashSet<>();
+    private final Set<Acquisition> attempts = new LinkedHashSet<>();
     private final Set<HeldLock> held = new LinkedHashSet<>();
     private boolean closed;
 
-    /** What locks need of their client. */
-    public record Dependencies(
-            EventLoop loop,
-            UnaryCalls calls,
-            HomeCluster home,
-            BlockingCalls blocking,
-            RandomGenerator random,
-            Duration requestTimeout) {
-        /** Returns the deadline for the next race of an operation that can be repeated until {@code limit}. */
-        long raceEnd(long limit) {
-            return Math.min(limit, loop.nanoTime() + LONGEST_RACE.toNanos());
-        }
-    }
-
-    /** {@code views} opens a view of the service that represents a lock. Its listeners have to run on the event loop. */
-    public GrpcLocks(Dependencies client, String clientName, Function<String, LiveView> views) {
+    /**
+     * Creates the locks of a client.
+     *
+     * @param contenders gives values that no other call and no other process gets
+     * @param views opens a view of the service that represents a lock, whose listeners run on the event loop
+     */
+    public GrpcLocks(
+            LockContext client, String clientName, Supplier<UUID> contenders, Function<String, LiveView> views) {
         this.client = client;
         this.clientName = clientName;
-        this.views = views;
-        client.home().addListener(reason -> List.copyOf(held).forEach(lock -> lock.abandon(reason)));
+        this.protocols = new Protocols(client, contenders, views);
+        client.home().addListener(new HomeCluster.Listener() {
+            @Override
+            public void clusterLeft(String reason) {
+                List.copyOf(held).forEach(lock -> lock.abandon(reason));
+            }
+
+            @Override
+            public void successorMet() {
+                clusterLeft(Hold.RESTORED);
+            }
+        });
     }
 
     public MusterLock lock(LockRequest request) {
-        return client.blocking().awaitRead(lockAsync(request), LockAttempt.limited(request.maxWait()));
+        return client.blocking().awaitRead(lockAsync(request), Bid.limited(request.maxWait()));
     }
 
     /** Cancelling the result ends the attempt. */
@@ -79,8 +76,8 @@ public final class GrpcLocks {
         return attempt(Objects.requireNonNull(request, "request")).result();
     }
 
-    private LockAttempt attempt(LockRequest request) {
-        LockAttempt attempt = new LockAttempt(request, holder(request), client, views.apply(request.name()), held);
+    private Acquisition attempt(LockRequest request) {
+        Acquisition attempt = new Acquisition(bid(request), client, protocols, held);
         client.loop().execute(() -> {
             if (closed) {
                 attempt.result().completeExceptionally(ErrorMapper.clientClosed());
@@ -105,7 +102,7 @@ public final class GrpcLocks {
 
     /** Whether this process holds the lock of an election. Called on the event loop. */
     public boolean leads() {
-        return held.stream().anyMatch(this::isOfElection);
+        return held.stream().anyMatch(lock -> lock.isHeld() && isOfElection(lock));
     }
 
     private boolean isOfElection(HeldLock lock) {
@@ -121,45 +118,40 @@ public final class GrpcLocks {
         List<CompletableFuture<Void>> ends = new ArrayList<>();
         held.stream().filter(lock -> !isOfElection(lock)).toList().forEach(lock -> ends.add(lock.clientClosing()));
         List.copyOf(elections).forEach(election -> ends.add(election.clientClosing()));
-        for (LockAttempt attempt : List.copyOf(attempts)) {
+        for (Acquisition attempt : List.copyOf(attempts)) {
             attempt.result().completeExceptionally(ErrorMapper.clientClosed());
             ends.add(attempt.ended());
         }
         return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
     }
 
-    private ServiceInstance holder(LockRequest request) {
-        String host = hostName();
+    private Bid bid(LockRequest request) {
         String owner = request.owner().isEmpty()
-                ? clientName + " on " + host + ", process "
-                        + ProcessHandle.current().pid()
+                ? clientName + " on " + ThisProcess.HOST + ", process " + ThisProcess.ID
                 : request.owner();
-        // An instance needs an endpoint. The host shows where the lock is held; nothing listens at the port.
-        return ServiceInstance.of(LockAttempt.key(request.name()))
-                .endpoints(List.of(new Endpoint("lock", "none", host, 1)))
-                .metadata(LockAttempt.OWNER, owner);
+        long begin = client.loop().nanoTime();
+        long timeout = client.requestTimeout().toNanos();
+        long waitEnd = begin + Bid.limited(request.maxWait()).toNanos();
+        long end = Math.max(begin + timeout, waitEnd + Math.min(timeout, LAST_ANSWER.toNanos()));
+        return new Bid(request.name(), request.ttl(), owner, ThisProcess.HOST, waitEnd, end);
     }
 
-    /** The holder of a lock, according to a lookup of the instance that represents it. */
-    public static Stream<LockHolder> holder(LookupResult found) {
-        return found.instances().stream()
-                .map(holder -> new LockHolder(
-                        holder.service(),
-                        holder.metadata().getOrDefault(LockAttempt.OWNER, ""),
-                        HeldLock.token(
-                                found.position().epochOrdinal(),
-                                holder.listing().incarnation()),
-                        holder.listing().registeredAt()));
-    }
+    /** Read when the first lock needs it. */
+    private static final class ThisProcess {
+        static final String HOST = hostName();
+        static final long ID = ProcessHandle.current().pid();
 
-    /** The name of this host without a question to a name server. */
-    private static String hostName() {
-        String name;
-        try {
-            name = Files.readString(HOST_NAME).strip();
-        } catch (IOException e) {
-            name = Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
+        private ThisProcess() {}
+
+        /** The name of this host without a question to a name server. */
+        private static String hostName() {
+            String name;
+            try {
+                name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+            } catch (IOException e) {
+                name = Objects.requireNonNullElse(System.getenv("HOSTNAME"), "");
+            }
+            return name.matches("[A-Za-z0-9]([A-Za-z0-9.-]{0,61}[A-Za-z0-9])?") ? name : "localhost";
         }
-        return name.matches("[A-Za-z0-9]([A-Za-z0-9.-]{0,61}[A-Za-z0-9])?") ? name : "localhost";
     }
 }

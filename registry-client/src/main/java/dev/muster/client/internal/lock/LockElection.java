@@ -4,6 +4,8 @@ package dev.muster.client.internal.lock;
 import dev.muster.client.Candidate;
 import dev.muster.client.Election;
 import dev.muster.client.LockRequest;
+import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
@@ -34,19 +36,19 @@ public final class LockElection implements Election {
     private final EventLoop loop;
     private final BlockingCalls blocking;
     private final Executor threads;
-    private final Function<LockRequest, LockAttempt> locks;
+    private final Function<LockRequest, Acquisition> locks;
     private final Consumer<LockElection> onEnd;
 
     private volatile boolean closed;
     private volatile @Nullable Term term;
-    private @Nullable LockAttempt attempt;
+    private @Nullable Acquisition attempt;
     private String lastProblem = "";
 
     LockElection(
             String name,
             Candidate candidate,
-            GrpcLocks.Dependencies client,
-            Function<LockRequest, LockAttempt> locks,
+            LockContext client,
+            Function<LockRequest, Acquisition> locks,
             Consumer<LockElection> onEnd) {
         this.request = LockRequest.of(name).maxWait(ChronoUnit.FOREVER.getDuration());
         this.candidate = Objects.requireNonNull(candidate, "candidate");
@@ -90,10 +92,10 @@ public final class LockElection implements Election {
         return end(Term::resign);
     }
 
-    /** Whether this process holds this lock for the election. */
+    /** Whether this election releases this lock. */
     boolean uses(HeldLock lock) {
         Term current = term;
-        return current != null && current.lock == lock && lock.isHeld();
+        return current != null && current.lock == lock;
     }
 
     private CompletableFuture<Void> end(Function<Term, CompletableFuture<Void>> endTerm) {
@@ -157,6 +159,10 @@ public final class LockElection implements Election {
 
         void begin() {
             var unused = lock.onLost(this::tellLoss);
+            // The next leader may be waiting for the release of a lock that was taken away.
+            Futures.whenDone(told, (nothing, never) -> {
+                var unusedRelease = release();
+            });
             CompletableFuture<Void> work = CompletableFuture.runAsync(this::lead, threads);
             Futures.whenDone(work, (nothing, failure) -> {
                 if (failure != null) {

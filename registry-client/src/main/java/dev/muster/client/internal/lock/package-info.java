@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Locks and elections. A lock is a registration under a lease of its own. Start with {@code LockAttempt} and {@code HeldLock}.
- */
+/** Locks and elections. {@code Acquisition} chooses between the two protocols in {@code service} and {@code legacy}. */
 @NullMarked
 package dev.muster.client.internal.lock;
 

@@ -27,6 +27,11 @@ public final class Futures {
         return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
+    /** Returns whether the original failure is a {@link MusterException} with this reason. */
+    public static boolean hasReason(Throwable failure, Reason reason) {
+        return unwrap(failure) instanceof MusterException refusal && refusal.reason() == reason;
+    }
+
     /** Completes {@code to} with the result of {@code from}. */
     public static <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
         whenDone(from, (value, failure) -> {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock;
+package dev.muster.client.internal.lock.legacy;
 
 import static dev.muster.client.internal.Outcomes.done;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +9,7 @@ import dev.muster.client.MusterLock;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.TestClient;
+import dev.muster.client.internal.lock.hold.HeldLock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

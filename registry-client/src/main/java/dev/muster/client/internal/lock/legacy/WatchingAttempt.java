@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock;
+package dev.muster.client.internal.lock.legacy;
 
-import dev.muster.client.InstanceKey;
-import dev.muster.client.LockRequest;
 import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
-import dev.muster.client.MusterLock;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.internal.lock.hold.Attempt;
+import dev.muster.client.internal.lock.hold.Bid;
+import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.client.internal.lock.hold.Hold;
+import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
@@ -19,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for a lock. The lock {@code jobs} is the instance {@code holder} of the service {@code jobs} in the namespace
- * {@code locks}: whoever registers it while it is absent holds the lock. Confined to the event loop.
+ * Waits for a lock: whoever registers its {@linkplain LockInstances instance} while that is absent holds it. Confined to the event loop.
  *
  * <p>A waiting client follows the instance. When it disappears, the client tries after a random delay that grows with the number
  * of watches, so that few of many waiting clients try before they see the next holder.
@@ -30,19 +30,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each try has a new lease. If the try fails or comes too late, its lease is revoked: it then cannot hold the lock later.
  */
-public final class LockAttempt {
-    public static final String NAMESPACE = "locks";
-    public static final String HOLDER = "holder";
-    /** The metadata of the instance that says who holds the lock. */
-    static final String OWNER = "owner";
-
+public final class WatchingAttempt implements Attempt {
     /** A node that works confirms a view every 3 s. */
     static final Duration MAX_VIEW_AGE = Duration.ofSeconds(4);
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-
-    /** The time for the try at the end of the wait. It is enough for an election. */
-    private static final Duration LAST_TRY = Duration.ofSeconds(3);
 
     /** A try takes about 10 ms. The other nodes have as many watches as this one. */
     private static final Duration DELAY_PER_WATCH = Duration.ofMillis(30);
@@ -52,28 +44,19 @@ public final class LockAttempt {
     /** After a lost race the view shows the new holder within this time. */
     private static final Duration VIEW_DELAY = Duration.ofMillis(20);
 
-    private static final Duration MAX_WAIT = Duration.ofDays(36_500);
-
     /** After these failures a later try can succeed. */
     private static final Set<Reason> TRANSIENT_REASONS =
             EnumSet.of(Reason.CONFLICT, Reason.LEASE_UNKNOWN, Reason.UNAVAILABLE);
 
-    private final LockRequest request;
+    private final Bid bid;
     private final ServiceInstance holder;
-    private final GrpcLocks.Dependencies client;
+    private final LockContext client;
     private final EventLoop loop;
     private final LiveView view;
-    private final Set<HeldLock> held;
     private final Backoff backoff;
-    private final CompletableFuture<MusterLock> result = new CompletableFuture<>();
+    private final CompletableFuture<Hold> result = new CompletableFuture<>();
 
     private final long begin;
-
-    /** Until this time another process may hold the lock. */
-    private final long waitEnd;
-
-    /** Until this time the registry has to answer. */
-    private final long end;
 
     private EventLoop.Timer next = () -> {};
     private boolean trying;
@@ -87,62 +70,38 @@ public final class LockAttempt {
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /**
-     * Creates an attempt.
-     *
-     * @param holder the instance to register
-     * @param view shows the current holder; this object or the acquired lock closes it
-     * @param held contains the acquired lock until it is lost or released
-     */
-    LockAttempt(
-            LockRequest request,
-            ServiceInstance holder,
-            GrpcLocks.Dependencies client,
-            LiveView view,
-            Set<HeldLock> held) {
-        this.request = request;
-        this.holder = holder;
+    /** {@code view} shows the current holder. This object or its result closes it. */
+    public WatchingAttempt(Bid bid, LockContext client, LiveView view) {
+        this.bid = bid;
+        this.holder = LockInstances.holder(bid.name(), bid.owner(), bid.host());
         this.client = client;
         this.loop = client.loop();
         this.view = view;
-        this.held = held;
         this.backoff = new Backoff(client.random(), () -> 1);
         this.begin = loop.nanoTime();
-        long timeout = client.requestTimeout().toNanos();
-        this.waitEnd = begin + limited(request.maxWait()).toNanos();
-        this.end = Math.max(begin + timeout, waitEnd + Math.min(timeout, LAST_TRY.toNanos()));
     }
 
-    /** The key of the instance that represents a lock. */
-    static InstanceKey key(String lock) {
-        return new InstanceKey(NAMESPACE, lock, HOLDER);
-    }
-
-    /** Returns the wait, or the longest one that fits into the clock. */
-    static Duration limited(Duration wait) {
-        return wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait;
-    }
-
-    /** The lock, or a {@link MusterException}. Completing the result ends the attempt. Thread-safe. */
-    CompletableFuture<MusterLock> result() {
+    @Override
+    public CompletableFuture<Hold> result() {
         return result;
     }
 
-    /** Completes when the attempt has a result, and has left nothing else in the registry. */
-    CompletableFuture<Void> ended() {
+    @Override
+    public CompletableFuture<Void> ended() {
         return ended;
     }
 
-    void start() {
-        Futures.whenDone(result, (lock, failure) -> loop.execute(() -> finished(lock)));
+    @Override
+    public void start() {
+        Futures.whenDone(result, (hold, failure) -> loop.execute(() -> finished(hold)));
         var unused = view.onChange(list -> viewChanged());
         tryNow();
     }
 
-    private void finished(@Nullable MusterLock lock) {
+    private void finished(@Nullable Hold hold) {
         next.cancel();
         preparation.cancel(false);
-        if (lock == null) {
+        if (hold == null) {
             view.close();
         }
         undoTry();
@@ -163,7 +122,7 @@ public final class LockAttempt {
         if (result.isDone() || trying) {
             return;
         }
-        long age = Math.min(limited(view.age()).toNanos(), loop.nanoTime() - begin);
+        long age = Math.min(Bid.limited(view.age()).toNanos(), loop.nanoTime() - begin);
         if (age >= MAX_VIEW_AGE.toNanos() || remainingWait() <= 0) {
             after(POLL_INTERVAL, this::tryNow);
         } else if (view.current().isEmpty() || showsHolder()) {
@@ -182,11 +141,11 @@ public final class LockAttempt {
     private boolean showsHolder() {
         return view.current().stream()
                 .flatMap(list -> list.all().stream())
-                .anyMatch(instance -> instance.key().id().equals(HOLDER));
+                .anyMatch(instance -> instance.key().id().equals(LockInstances.HOLDER));
     }
 
     private long remainingWait() {
-        return waitEnd - loop.nanoTime();
+        return bid.waitEnd() - loop.nanoTime();
     }
 
     private Duration randomDelay() {
@@ -202,7 +161,7 @@ public final class LockAttempt {
         }
         trying = true;
         CompletableFuture<LockRegistration> prepared =
-                LockRegistration.prepare(holder, request.ttl(), client, client.raceEnd(end));
+                LockRegistration.prepare(holder, bid.ttl(), client, client.raceEnd(bid.end()));
         preparation = prepared;
         Futures.whenDone(prepared, (registration, failure) -> {
             if (registration != null) {
@@ -219,27 +178,19 @@ public final class LockAttempt {
             undoTry();
             return;
         }
-        HeldLock lock = new HeldLock(request.name(), request.ttl(), registration, client, view, held::remove);
-        long deadline = Math.min(end, loop.nanoTime() + lock.remainingTime().toNanos());
+        Hold hold = new LeasedHold(registration, bid.ttl(), client, view);
+        long deadline = Math.min(bid.end(), HeldLock.heldUntil(hold.grantedUntil(), bid.ttl()));
         Futures.whenDone(registration.register(client.raceEnd(deadline)), (nothing, failure) -> {
-            if (failure == null && lock.isHeld() && client.home().admits(registration.epoch()) && handOver(lock)) {
+            if (failure == null
+                    && HeldLock.isUsable(hold, bid.ttl(), loop.nanoTime())
+                    && client.home().admits(registration.epoch())
+                    && result.complete(hold)) {
                 candidate = null;
-                lock.start();
             } else {
                 undoTry();
                 failed(failure);
             }
         });
-    }
-
-    /** Returns false if the caller has given up. */
-    private boolean handOver(HeldLock lock) {
-        held.add(lock);
-        if (result.complete(lock)) {
-            return true;
-        }
-        held.remove(lock);
-        return false;
     }
 
     private void undoTry() {
@@ -253,11 +204,11 @@ public final class LockAttempt {
     private void failed(@Nullable Throwable failure) {
         trying = false;
         if (failure == null) {
-            tryAgain(unanswered("the lock had ended when the answer arrived"));
+            tryAgain(bid.unanswered("the lock had ended when the answer arrived"));
         } else if (!(failure instanceof MusterException refusal) || !TRANSIENT_REASONS.contains(refusal.reason())) {
             result.completeExceptionally(failure);
         } else if (refusal.reason() != Reason.CONFLICT) {
-            tryAgain(unanswered(refusal.detail()));
+            tryAgain(bid.unanswered(refusal.detail()));
         } else if (remainingWait() <= 0) {
             result.completeExceptionally(refusal);
         } else if (refusal.incarnation() == 0) {
@@ -273,17 +224,10 @@ public final class LockAttempt {
     /** Tries again after a pause, or ends the attempt with this failure if no time is left. */
     private void tryAgain(MusterException failure) {
         Duration pause = VIEW_DELAY.plus(backoff.next());
-        if (end - loop.nanoTime() > pause.toNanos()) {
+        if (bid.end() - loop.nanoTime() > pause.toNanos()) {
             next = loop.schedule(pause, view.current().isEmpty() ? this::tryNow : this::plan);
         } else {
             result.completeExceptionally(failure);
         }
-    }
-
-    private MusterException unanswered(String detail) {
-        return new MusterException(
-                Reason.UNAVAILABLE,
-                Fate.NOT_APPLIED,
-                "no node has answered the request for the lock " + request.name() + " (" + detail + ")");
     }
 }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock;
+package dev.muster.client.internal.lock.legacy;
 
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.internal.connection.LeaderCalls;
 import dev.muster.client.internal.connection.UnaryCalls.Node;
+import dev.muster.client.internal.lock.hold.Hold;
+import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.InstanceMapper;
@@ -23,8 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The registration that represents a lock, and its leases. Each operation is safe to repeat, and is a race between the nodes. It
@@ -34,18 +35,12 @@ import org.slf4j.LoggerFactory;
  * and requests cannot name an epoch. So each attempt begins with a lookup, and continues only at a node of this epoch.
  */
 final class LockRegistration {
-    private static final Logger LOG = LoggerFactory.getLogger(LockRegistration.class);
-
     private static final Duration MIN_TTL = Duration.ofSeconds(1);
-    /** The longest ttl of a lease. */
-    static final Duration MAX_TTL = Duration.ofHours(1);
-
-    private static final Duration RELEASE_PAUSE = Duration.ofSeconds(1);
 
     private final ServiceInstance holder;
     private final Header epoch;
     private final long grantedNanos;
-    private final GrpcLocks.Dependencies client;
+    private final LockContext client;
     private final EventLoop loop;
 
     /** The leases under which the registration may be, the newest one last. */
@@ -58,8 +53,7 @@ final class LockRegistration {
     /** Completes when all requests to move the registration have ended, also those that have lost their race. */
     private CompletableFuture<?> movesEnded = CompletableFuture.completedFuture(null);
 
-    private LockRegistration(
-            ServiceInstance holder, GrantLeaseResponse lease, long grantedNanos, GrpcLocks.Dependencies client) {
+    private LockRegistration(ServiceInstance holder, GrantLeaseResponse lease, long grantedNanos, LockContext client) {
         this.holder = holder;
         this.epoch = lease.getHeader();
         this.grantedNanos = grantedNanos;
@@ -70,14 +64,14 @@ final class LockRegistration {
 
     /** Gets a lease for {@code holder} if the lock is free. Fails with {@code CONFLICT} otherwise. */
     static CompletableFuture<LockRegistration> prepare(
-            ServiceInstance holder, Duration ttl, GrpcLocks.Dependencies client, long deadline) {
+            ServiceInstance holder, Duration ttl, LockContext client, long deadline) {
         return client.calls()
                 .race(
                         deadline,
                         node -> node.call(RegistryGrpc.getLookupMethod(), lookup(holder))
                                 .thenCompose(found -> {
                                     if (!client.home().admits(found.getHeader())) {
-                                        throw otherCluster();
+                                        throw LeaderCalls.otherCluster(node);
                                     }
                                     if (found.getInstancesCount() > 0) {
                                         throw heldBy(
@@ -127,11 +121,11 @@ final class LockRegistration {
         RegisterRequest request = registration(newestLease()).setAbsent(true).build();
         return node.call(RegistryGrpc.getRegisterMethod(), request)
                 .thenApply(answer -> {
-                    checkEpoch(answer.getHeader());
+                    checkEpoch(node, answer.getHeader());
                     return answer.getIncarnation();
                 })
                 // The conflict may be with another attempt of this race.
-                .exceptionallyCompose(failure -> !hasReason(failure, Reason.CONFLICT)
+                .exceptionallyCompose(failure -> !Futures.hasReason(failure, Reason.CONFLICT)
                         ? CompletableFuture.failedFuture(failure)
                         : currentHolder(node)
                                 .thenCompose(current -> current.isPresent()
@@ -157,9 +151,9 @@ final class LockRegistration {
                             long sent = loop.nanoTime();
                             return node.call(LeasesGrpc.getKeepAliveMethod(), request)
                                     .thenApply(answer -> {
-                                        checkEpoch(answer.getHeader());
+                                        checkEpoch(node, answer.getHeader());
                                         if (answer.getUnknownCount() > 0) {
-                                            throw lost("its lease has ended");
+                                            throw LockContext.lost("its lease has ended");
                                         }
                                         return sent;
                                     });
@@ -176,7 +170,8 @@ final class LockRegistration {
      * same. After a failure the registration may be under the new lease or under an earlier one. One move at a time.
      */
     CompletableFuture<?> moveToLease(Duration ttl, long deadline) {
-        Duration possible = ttl.compareTo(MIN_TTL) < 0 ? MIN_TTL : ttl.compareTo(MAX_TTL) > 0 ? MAX_TTL : ttl;
+        Duration possible =
+                ttl.compareTo(MIN_TTL) < 0 ? MIN_TTL : ttl.compareTo(Hold.LONGEST_TIME) > 0 ? Hold.LONGEST_TIME : ttl;
         return afterEarlierMoves(deadline)
                 .thenCompose(nothing -> client.calls().race(deadline, node -> grantAt(node, possible)))
                 .thenCompose(lease -> {
@@ -204,7 +199,7 @@ final class LockRegistration {
         return confirm(node)
                 .thenCompose(confirmed -> node.call(LeasesGrpc.getGrantMethod(), grant(ttl)))
                 .thenApply(lease -> {
-                    checkEpoch(lease.getHeader());
+                    checkEpoch(node, lease.getHeader());
                     return lease;
                 });
     }
@@ -219,7 +214,7 @@ final class LockRegistration {
                     return moved;
                 })
                 .thenCompose(moved -> {
-                    checkEpoch(moved.getHeader());
+                    checkEpoch(node, moved.getHeader());
                     return revoke(node, earlier);
                 })
                 .thenCompose(revoked -> confirm(node));
@@ -231,29 +226,16 @@ final class LockRegistration {
      */
     CompletableFuture<Void> end() {
         ended = true;
-        return release(loop.nanoTime() + longestTtlNanos);
+        long leasesEnd = loop.nanoTime() + longestTtlNanos;
+        return client.release(
+                holder.service(),
+                this::revokeAll,
+                () -> client.home().admits(epoch) && leasesEnd - loop.nanoTime() > 0);
     }
 
-    private CompletableFuture<Void> release(long leasesEnd) {
+    private CompletableFuture<?> revokeAll(long deadline) {
         List<Long> all = List.copyOf(leases);
-        long deadline = loop.nanoTime() + client.requestTimeout().toNanos();
-        return client.calls()
-                .race(deadline, node -> currentHolder(node).thenCompose(current -> revoke(node, all)))
-                .exceptionally(failure -> {
-                    if (hasReason(failure, Reason.UNAVAILABLE)
-                            && client.home().admits(epoch)
-                            && leasesEnd - loop.nanoTime() > 0) {
-                        loop.schedule(RELEASE_PAUSE, () -> {
-                            var unused = release(leasesEnd);
-                        });
-                    } else {
-                        LOG.info(
-                                "the lock {} was not released and ends with its lease: {}",
-                                holder.service(),
-                                Futures.unwrap(failure).getMessage());
-                    }
-                    return null;
-                });
+        return client.calls().race(deadline, node -> currentHolder(node).thenCompose(current -> revoke(node, all)));
     }
 
     private static CompletableFuture<Void> revoke(Node node, List<Long> ending) {
@@ -261,7 +243,7 @@ final class LockRegistration {
                 .map(lease -> node.call(
                                 LeasesGrpc.getRevokeMethod(),
                                 RevokeLeaseRequest.newBuilder().setLease(lease).build())
-                        .exceptionallyCompose(failure -> hasReason(failure, Reason.LEASE_UNKNOWN)
+                        .exceptionallyCompose(failure -> Futures.hasReason(failure, Reason.LEASE_UNKNOWN)
                                 ? CompletableFuture.completedFuture(null)
                                 : CompletableFuture.failedFuture(failure)))
                 .toArray(CompletableFuture[]::new));
@@ -270,21 +252,23 @@ final class LockRegistration {
     private CompletableFuture<Void> confirm(Node node) {
         return currentHolder(node).thenAccept(current -> {
             if (ended || current.filter(this::isThis).isEmpty()) {
-                throw lost("it was released or taken over");
+                throw LockContext.lost("it was released or taken over");
             }
         });
     }
 
     private CompletableFuture<Optional<ServiceInstance>> currentHolder(Node node) {
         return node.call(RegistryGrpc.getLookupMethod(), lookup(holder)).thenApply(found -> {
-            checkEpoch(found.getHeader());
+            checkEpoch(node, found.getHeader());
             return found.getInstancesList().stream().findAny().map(InstanceMapper::instance);
         });
     }
 
-    private void checkEpoch(Header answer) {
+    private void checkEpoch(Node node, Header answer) {
         if (answer.getEpochId() != epoch.getEpochId()) {
-            throw answer.getEpochOrdinal() > epoch.getEpochOrdinal() ? lost(HeldLock.RESTORED) : otherCluster();
+            throw answer.getEpochOrdinal() > epoch.getEpochOrdinal()
+                    ? LockContext.lost(Hold.RESTORED)
+                    : LeaderCalls.otherCluster(node);
         }
     }
 
@@ -300,37 +284,22 @@ final class LockRegistration {
 
     private RegisterRequest.Builder registration(long lease) {
         return RegisterRequest.newBuilder()
-                .setInstance(InstanceMapper.instance(holder, LockAttempt.NAMESPACE))
+                .setInstance(InstanceMapper.instance(holder, LockInstances.NAMESPACE))
                 .setLease(lease);
     }
 
     /** A linearizable lookup, which only a node with contact to the leader and a majority answers. */
     private static LookupRequest lookup(ServiceInstance holder) {
         return LookupRequest.newBuilder()
-                .setNamespace(LockAttempt.NAMESPACE)
+                .setNamespace(LockInstances.NAMESPACE)
                 .setService(holder.service())
-                .setId(LockAttempt.HOLDER)
+                .setId(LockInstances.HOLDER)
                 .setAll(true)
                 .build();
     }
 
     private static GrantLeaseRequest grant(Duration ttl) {
         return GrantLeaseRequest.newBuilder().setTtlMillis((int) ttl.toMillis()).build();
-    }
-
-    private static boolean hasReason(Throwable failure, Reason reason) {
-        return Futures.unwrap(failure) instanceof MusterException refusal && refusal.reason() == reason;
-    }
-
-    private static MusterException lost(String why) {
-        return new MusterException(Reason.LEASE_UNKNOWN, Fate.NOT_APPLIED, why);
-    }
-
-    private static MusterException otherCluster() {
-        return new MusterException(
-                Reason.WRONG_CLUSTER,
-                Fate.NOT_APPLIED,
-                "a node of another cluster has answered (expected: endpoints of one cluster, or of its successor after a restore)");
     }
 
     private static MusterException heldBy(String lock, ServiceInstance current, EventLoop loop) {
@@ -340,7 +309,7 @@ final class LockRegistration {
                 Reason.CONFLICT,
                 Fate.NOT_APPLIED,
                 "lock " + lock + ": held by "
-                        + current.metadata().getOrDefault(LockAttempt.OWNER, "an unknown process") + " for " + seconds
+                        + current.metadata().getOrDefault(LockInstances.OWNER, "an unknown process") + " for " + seconds
                         + " s; wait longer, or release it there",
                 current.listing().incarnation(),
                 null);

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock;
+package dev.muster.client.internal.lock.legacy;
 
 import static dev.muster.client.internal.Outcomes.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.MusterLock;
+import dev.muster.client.internal.lock.hold.HeldLock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

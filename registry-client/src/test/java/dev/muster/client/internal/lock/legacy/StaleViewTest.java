@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock;
+package dev.muster.client.internal.lock.legacy;
 
 import static dev.muster.client.internal.Outcomes.done;
 import static dev.muster.client.internal.Outcomes.failure;
@@ -7,7 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
-import dev.muster.client.internal.lock.LockNode.Call;
+import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.client.internal.lock.legacy.LockNode.Call;
 import dev.muster.v1.Reason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,7 @@ final class StaleViewTest extends LockFixture {
     void singleTryDoesNotWaitForTheViewOfAHangingNode() {
         node.hang();
         CompletableFuture<MusterLock> acquired = muster.client.lockAsync(BILLING);
+        until(() -> !node.received.isEmpty());
 
         pass(SECOND, 5, node);
 

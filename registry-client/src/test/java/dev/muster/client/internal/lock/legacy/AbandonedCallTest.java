@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock;
+package dev.muster.client.internal.lock.legacy;
 
 import static dev.muster.client.internal.Outcomes.done;
 import static dev.muster.client.internal.Outcomes.failure;
@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
-import dev.muster.client.internal.lock.LockNode.Call;
-import dev.muster.client.internal.lock.LockNode.Gate;
+import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.client.internal.lock.legacy.LockNode.Call;
+import dev.muster.client.internal.lock.legacy.LockNode.Gate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

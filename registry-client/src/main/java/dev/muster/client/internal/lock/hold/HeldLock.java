@@ -1,56 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock;
+package dev.muster.client.internal.lock.hold;
 
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.MusterLock;
-import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.Subscription;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.Listeners;
-import dev.muster.client.internal.view.LiveView;
-import dev.muster.v1.Header;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lock with a lease of its own. The registry releases the lock one ttl after it has received the last renewal. This class counts
- * it as lost two thirds of the ttl after that renewal was <em>sent</em>, on the monotonic clock, so it is lost here before it
- * is free there. The holder has the last third to end its work, so a lock that is lost in this way is not released before.
+ * The clock and the listeners of a holder. Each answer of the registry says until when nobody else gets the lock, counted on the
+ * monotonic clock from the moment at which its request was <em>sent</em>. This class counts the lock as lost a third of the ttl
+ * earlier. The holder has that third to end its work, so a lock that is lost in this way is not released before.
  *
- * <p>{@link #keepFor} moves the lock to a lease that nobody renews. The public methods are thread-safe, the rest is confined to the
- * event loop.
+ * <p>A lock that was taken away is released when the application closes it, because that lets the next holder begin.
+ *
+ * <p>The methods of {@link MusterLock} and their asynchronous forms are thread-safe, the rest is confined to the event loop.
  */
 public final class HeldLock implements MusterLock {
-    static final String RESTORED = "the registry was restored from a backup";
-
     private static final Logger LOG = LoggerFactory.getLogger(HeldLock.class);
 
     /** Renewals in one ttl. */
     private static final int RENEWALS = 6;
 
-    /** The pause before a renewal or a change of the lease is repeated. */
+    /** The pause before a renewal or a change of the end is repeated. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
-
-    /** The clocks of two hosts differ by less than this part of the time that they measure. */
-    private static final int CLOCK_DRIFT = 1_000;
-
-    private static final Duration LONGEST_LEASE =
-            LockRegistration.MAX_TTL.minus(LockRegistration.MAX_TTL.dividedBy(CLOCK_DRIFT));
 
     private final String name;
     private final Duration ttl;
-    private final LockRegistration registration;
-    private final GrpcLocks.Dependencies client;
+    private final Hold hold;
+    private final LockContext client;
     private final EventLoop loop;
-    private final LiveView view;
     private final Listeners<MusterLock> lossListeners;
     private final Consumer<HeldLock> onEnd;
     private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -60,12 +50,15 @@ public final class HeldLock implements MusterLock {
 
     private volatile boolean ended;
     private volatile boolean lost;
-    private boolean ending;
+    private volatile boolean closed;
+
+    /** Whether {@link #released} completes without a further call. */
+    private boolean releasing;
 
     /** The time of the loop's clock until which the lock is kept; null while it is renewed instead. */
     private @Nullable Long keptUntil;
 
-    /** Completes when all changes of the lease have ended that were asked for. */
+    /** Completes when all changes of the end have ended that were asked for. */
     private CompletableFuture<Void> moves = CompletableFuture.completedFuture(null);
 
     private EventLoop.Timer expiry = () -> {};
@@ -75,33 +68,33 @@ public final class HeldLock implements MusterLock {
     /**
      * Creates a lock, which {@link #start} begins to hold.
      *
-     * @param ttl the ttl of the lease
-     * @param view shows the holder of the lock; this object closes it
-     * @param onEnd called once when the lock is lost or released
+     * @param onEnd called when closing the client has nothing left to do for the lock
      */
-    HeldLock(
-            String name,
-            Duration ttl,
-            LockRegistration registration,
-            GrpcLocks.Dependencies client,
-            LiveView view,
-            Consumer<HeldLock> onEnd) {
+    public HeldLock(String name, Duration ttl, Hold hold, LockContext client, Consumer<HeldLock> onEnd) {
         this.name = name;
         this.ttl = ttl;
-        this.registration = registration;
+        this.hold = hold;
         this.client = client;
         this.loop = client.loop();
-        this.view = view;
         this.lossListeners = new Listeners<>(loop, task -> loop.runOnNewWorker("muster-lock-" + name, task));
         this.onEnd = onEnd;
-        this.heldUntil = heldUntil(registration.grantedNanos());
+        this.heldUntil = heldUntil(hold.grantedUntil(), ttl);
     }
 
-    /** Begins to renew the lease and to follow the holder. */
-    void start() {
-        renewAfter(registration.grantedNanos());
-        checkTime();
-        var unused = view.onChange(this::checkHolder);
+    /** Returns whether a lock with this new hold would count as held. */
+    public static boolean isUsable(Hold hold, Duration ttl, long now) {
+        return heldUntil(hold.grantedUntil(), ttl) - now > 0;
+    }
+
+    /** Returns until when a lock counts as held that nobody else gets before {@code safeUntil}. */
+    public static long heldUntil(long safeUntil, Duration ttl) {
+        return safeUntil - ttl.toNanos() / 3;
+    }
+
+    /** Begins to renew the lock. The first renewal is due before the lock can be lost, and sets the timer for that. */
+    public void start() {
+        renewAfter(hold.grantedUntil() - ttl.toNanos());
+        hold.follow(this);
     }
 
     @Override
@@ -111,12 +104,7 @@ public final class HeldLock implements MusterLock {
 
     @Override
     public long token() {
-        return token(registration.epoch().getEpochOrdinal(), registration.incarnation());
-    }
-
-    /** Incarnations rise within an epoch, and each restore begins a higher epoch. */
-    static long token(long epochOrdinal, long incarnation) {
-        return (epochOrdinal << 48) + incarnation;
+        return hold.token();
     }
 
     @Override
@@ -136,44 +124,40 @@ public final class HeldLock implements MusterLock {
 
     // ---- renewing ---------------------------------------------------------------------------------------------------
 
-    private long heldUntil(long sentNanos) {
-        return sentNanos + ttl.toNanos() / 3 * 2;
-    }
-
     private void renewAfter(long sentNanos) {
-        long due = sentNanos + ttl.toNanos() / RENEWALS;
+        long due = sentNanos
+                + Math.min(ttl.toNanos() / RENEWALS, hold.longestInterval().toNanos());
         nextRenewal = loop.schedule(Duration.ofNanos(Math.max(0, due - loop.nanoTime())), this::renew);
     }
 
     private void renew() {
-        if (!isHeld()) {
-            checkTime();
-        } else if (keptUntil == null) {
-            // If the lock is kept in the meantime, this lease ends.
+        checkTime();
+        if (ended) {
+            return;
+        }
+        if (keptUntil == null) {
+            // If the lock is kept in the meantime, this renewal says nothing about it.
             Futures.whenDone(
-                    registration.renew(client.raceEnd(heldUntil)),
-                    (sent, failure) -> renewed(sent, keptUntil == null ? failure : null));
-        } else if (view.age().compareTo(LockAttempt.MAX_VIEW_AGE) >= 0) {
-            // Nothing else tells the holder of a kept lock that it was taken away.
-            Futures.whenDone(
-                    registration.confirm(client.raceEnd(heldUntil)),
-                    (nothing, failure) -> renewed(loop.nanoTime(), failure));
+                    hold.renew(client.raceEnd(heldUntil)),
+                    (renewal, failure) -> renewed(renewal, keptUntil == null ? failure : null));
         } else {
-            renewAfter(loop.nanoTime());
+            Futures.whenDone(
+                    hold.confirm(client.raceEnd(heldUntil)),
+                    (nothing, failure) -> renewed(new Hold.Renewal(loop.nanoTime(), heldUntil), failure));
         }
     }
 
-    private void renewed(@Nullable Long sentNanos, @Nullable Throwable failure) {
+    private void renewed(Hold.@Nullable Renewal renewal, @Nullable Throwable failure) {
         loseIfTold(failure);
         if (!isHeld()) {
             checkTime();
-        } else if (sentNanos == null) {
+        } else if (renewal == null) {
             nextRenewal = loop.schedule(PAUSE, this::renew);
         } else {
             if (keptUntil == null) {
-                heldUntil = heldUntil(sentNanos);
+                heldUntil = Math.max(heldUntil, heldUntil(renewal.safeUntil(), ttl));
             }
-            renewAfter(sentNanos);
+            renewAfter(renewal.sent());
         }
     }
 
@@ -190,19 +174,19 @@ public final class HeldLock implements MusterLock {
             throw new IllegalArgumentException("time: " + time + " (expected: more than 0)");
         }
         CompletableFuture<Void> kept = new CompletableFuture<>();
-        long end = loop.nanoTime() + LockAttempt.limited(time).toNanos();
+        long end = loop.nanoTime() + Bid.limited(time).toNanos();
         loop.execute(() -> keep(end, kept));
         return kept;
     }
 
-    /** Continues to hold the lock until {@code end}, or for as long as a lease can last. */
+    /** Continues to hold the lock until {@code end}, or for as long as the registry keeps a lock. */
     private void keep(long end, CompletableFuture<Void> kept) {
         if (!isHeld()) {
             kept.completeExceptionally(notHeld());
             return;
         }
         keptUntil = end;
-        // Until the registry confirms the move, the lock may be under either lease.
+        // Until the registry confirms the move, either end may apply.
         heldUntil = Math.min(heldUntil, end);
         checkTime();
         moves = moves.thenCompose(nothing -> move().handle((moved, failure) -> {
@@ -211,31 +195,27 @@ public final class HeldLock implements MusterLock {
         }));
     }
 
-    /** Moves the lock to a lease for the time of the last call. */
+    /** Moves the end of the lock to the time of the last call. */
     private CompletableFuture<?> move() {
         if (!isHeld()) {
             return CompletableFuture.failedFuture(notHeld());
         }
         long end = Objects.requireNonNull(keptUntil);
-        long sent = loop.nanoTime();
-        Duration remaining = Duration.ofNanos(end - sent);
-        long deadline = Math.min(heldUntil, sent + client.requestTimeout().toNanos());
-        return registration
-                .moveToLease(remaining.plus(remaining.dividedBy(CLOCK_DRIFT)), deadline)
-                .thenRun(() -> {
-                    if (isHeld()) {
-                        long leaseEnd = Math.min(end, sent + LONGEST_LEASE.toNanos());
-                        // A later call may have asked for less, and its lease may be next.
-                        heldUntil = Math.min(leaseEnd, Objects.requireNonNull(keptUntil));
-                    }
-                });
+        long deadline =
+                Math.min(heldUntil, loop.nanoTime() + client.requestTimeout().toNanos());
+        return hold.keep(end, deadline).thenAccept(safeUntil -> {
+            if (isHeld()) {
+                // A later call may have asked for less, and its request may be next.
+                heldUntil = Math.min(Math.min(end, safeUntil), Objects.requireNonNull(keptUntil));
+            }
+        });
     }
 
     private void answer(long end, CompletableFuture<Void> kept, @Nullable Throwable failure) {
         checkTime();
         loseIfTold(failure);
         keepLater();
-        if (ended && end - loop.nanoTime() <= 0) {
+        if (releasing && end - loop.nanoTime() <= 0) {
             Futures.whenDone(released, (nothing, never) -> kept.complete(null));
         } else if (ended) {
             kept.completeExceptionally(notHeld());
@@ -278,21 +258,22 @@ public final class HeldLock implements MusterLock {
     /** Completes when the registry has answered, or the request timeout has passed. */
     public CompletableFuture<Void> closeAsync() {
         ended = true;
+        closed = true;
         loop.execute(this::release);
         return released;
     }
 
     /** Releases the lock, unless it is kept. Completes when the client is not needed for it any more. */
-    CompletableFuture<Void> clientClosing() {
-        return keptUntil == null || ended ? closeAsync() : moves;
+    public CompletableFuture<Void> clientClosing() {
+        return keptUntil == null || closed || releasing ? closeAsync() : moves;
     }
 
     /** Counts the lock as lost if its time has passed. */
     private void checkTime() {
-        expiry.cancel();
         if (ended) {
             return;
         }
+        expiry.cancel();
         long now = loop.nanoTime();
         if (heldUntil - now > 0) {
             expiry = loop.schedule(Duration.ofNanos(heldUntil - now), this::checkTime);
@@ -301,41 +282,36 @@ public final class HeldLock implements MusterLock {
             release();
         } else {
             abandon("no node has renewed it in time");
-            // A move with an unknown outcome may have left it under a much longer lease.
+            // A move with an unknown outcome may have given it much more time.
             loop.schedule(ttl.dividedBy(3), () -> {
-                var unused = registration.end();
+                var unused = hold.release();
             });
-        }
-    }
-
-    private void checkHolder(ServiceSnapshot list) {
-        boolean containsRegistration = list.position().revision() >= registration.incarnation();
-        Header epoch = registration.epoch();
-        if (list.position().epochId() != epoch.getEpochId()) {
-            // The view may also still have its last list from before a restore.
-            if (!client.home().admits(epoch) || list.position().epochOrdinal() > epoch.getEpochOrdinal()) {
-                abandon(RESTORED);
-            }
-        } else if (containsRegistration && list.all().stream().noneMatch(registration::isThis)) {
-            lose("it was released or taken over");
-            release();
         }
     }
 
     private void loseIfTold(@Nullable Throwable failure) {
         if (failure instanceof MusterException refusal
                 && (refusal.reason() == Reason.LEASE_UNKNOWN || refusal.reason() == Reason.FENCED)) {
-            lose(refusal.detail());
-            release();
+            takeAway(refusal.detail());
         }
     }
 
-    /** Loses the lock, and does not release it now. */
-    void abandon(String reason) {
-        lose(reason);
-        if (stop()) {
-            released.complete(null);
+    /** Loses the lock, and leaves its release to {@link #close}. */
+    public void takeAway(String reason) {
+        if (ended) {
+            return;
         }
+        lose(reason);
+        stop();
+        hold.takenAway();
+        long safeUntil = heldUntil + ttl.toNanos() / 3;
+        expiry = loop.schedule(Duration.ofNanos(Math.max(0, safeUntil - loop.nanoTime())), () -> onEnd.accept(this));
+    }
+
+    /** Loses the lock, which {@link #close} then does not release. */
+    public void abandon(String reason) {
+        lose(reason);
+        end(() -> CompletableFuture.completedFuture(null));
     }
 
     private void lose(String reason) {
@@ -352,22 +328,24 @@ public final class HeldLock implements MusterLock {
     }
 
     private void release() {
-        if (stop()) {
-            Futures.whenDone(registration.end(), (nothing, failure) -> released.complete(null));
+        end(hold::release);
+    }
+
+    private void end(Supplier<CompletableFuture<Void>> release) {
+        if (!releasing) {
+            releasing = true;
+            stop();
+            Futures.whenDone(release.get(), (nothing, failure) -> {
+                released.complete(null);
+                onEnd.accept(this);
+            });
         }
     }
 
-    /** Ends the timers and the view. Returns false if that has happened before. */
-    private boolean stop() {
-        if (ending) {
-            return false;
-        }
-        ending = true;
+    private void stop() {
         expiry.cancel();
         nextRenewal.cancel();
         nextMove.cancel();
-        view.close();
-        Futures.whenDone(released, (nothing, failure) -> onEnd.accept(this));
-        return true;
+        hold.unfollow();
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.lock;
+package dev.muster.client.internal.lock.legacy;
 
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.mapping.ErrorMapper;

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.testing.simulation.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.client.LockRequest;
+import dev.muster.client.MusterLock;
+import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.core.Limits;
+import dev.muster.core.LockState;
+import dev.muster.testing.simulation.kernel.Scheduler;
+import dev.muster.testing.simulation.network.SimulatedNetwork;
+import dev.muster.testing.simulation.node.SimulatedCluster;
+import dev.muster.testing.simulation.node.SimulatedCluster.Member;
+import dev.muster.v1.AcquireLockRequest;
+import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.LocksGrpc;
+import dev.muster.v1.RaiseFeatureLevelRequest;
+import dev.muster.v1.ReleaseLockRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Promises of locks that random runs seldom put to the test. */
+final class LockServiceTest {
+    private static final List<Member> MEMBERS = Stream.of("n1", "n2", "n3")
+            .map(name -> new Member(name, name + ":7400"))
+            .toList();
+    private static final LockRequest JOBS = LockRequest.of("jobs").maxWait(Duration.ofHours(1));
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final Scheduler scheduler = new Scheduler(3);
+    private final Stage stage = new Stage(scheduler, new SimulatedNetwork(scheduler));
+
+    @Test
+    void contenderOfTheEarlierKindGetsItsTurnBesideABusyQueue() {
+        found(Limits.FEATURE_LEVEL);
+        Stream.of("a", "b", "c").forEach(name -> compete(process(name, false)));
+        ClientProcess earlier = process("earlier", true);
+        scheduler.runFor(SECOND);
+
+        for (int turn = 0; turn < 2; turn++) {
+            HeldLock lock = (HeldLock) within(Duration.ofSeconds(4), earlier.client.lockAsync(JOBS));
+            within(SECOND, lock.closeAsync());
+        }
+    }
+
+    @Test
+    void keptLockOfAKilledProcessEndsInTimeAcrossChangesOfTheLeader() {
+        SimulatedCluster cluster = found(Limits.FEATURE_LEVEL);
+        ClientProcess holder = process("holder", false);
+        HeldLock lock = (HeldLock) within(SECOND, holder.client.lockAsync(JOBS));
+        within(SECOND, lock.keepForAsync(Duration.ofSeconds(20)));
+        holder.kill();
+
+        for (int change = 0; change < 2; change++) {
+            scheduler.runFor(Duration.ofSeconds(9));
+            cluster.transferLeadership();
+        }
+
+        scheduler.runFor(SECOND);
+        assertThat(jobs(cluster).hasHolder()).isTrue();
+        scheduler.runFor(Duration.ofSeconds(4));
+        assertThat(jobs(cluster).hasHolder()).isFalse();
+    }
+
+    @Test
+    void requestThatArrivesAfterTheReleaseOfItsContenderAcquiresNothing() {
+        SimulatedCluster cluster = found(Limits.FEATURE_LEVEL);
+        ClientProcess process = process("a", false);
+        String contender = "0123456789abcdef";
+        within(
+                SECOND,
+                process.call(
+                        LocksGrpc.getReleaseMethod(),
+                        ReleaseLockRequest.newBuilder()
+                                .setName(JOBS.name())
+                                .setContender(contender)
+                                .build()));
+
+        var delayed = process.call(
+                LocksGrpc.getAcquireMethod(),
+                AcquireLockRequest.newBuilder()
+                        .setName(JOBS.name())
+                        .setContender(contender)
+                        .build());
+        scheduler.runFor(SECOND);
+
+        assertThat(jobs(cluster).hasHolder()).isFalse();
+        assertThat(delayed).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("CONFLICT");
+    }
+
+    @Test
+    void waiterMovesToTheQueueAfterAnUpgrade() {
+        SimulatedCluster cluster = found(Limits.FEATURE_LEVEL - 1);
+        ClientProcess process = process("a", false);
+        HeldLock first = (HeldLock) within(SECOND, process.client.lockAsync(JOBS));
+        CompletableFuture<MusterLock> next = process.client.lockAsync(JOBS);
+        within(
+                SECOND,
+                process.call(ClusterGrpc.getRaiseFeatureLevelMethod(), RaiseFeatureLevelRequest.getDefaultInstance()));
+        scheduler.runFor(Duration.ofSeconds(61));
+        assertThat(first.isHeld()).isTrue();
+
+        within(SECOND, first.closeAsync());
+
+        assertThat(within(SECOND, next).token()).isGreaterThan(first.token());
+        assertThat(jobs(cluster).holder().contender()).isNotEmpty();
+    }
+
+    private SimulatedCluster found(int featureLevel) {
+        SimulatedCluster cluster = SimulatedCluster.found(scheduler, stage.network, MEMBERS, featureLevel);
+        assertThat(scheduler.runUntil(cluster::isReady, Duration.ofSeconds(10))).isTrue();
+        return cluster;
+    }
+
+    private ClientProcess process(String name, boolean oldLocks) {
+        List<String> endpoints = MEMBERS.stream().map(Member::address).toList();
+        return new ClientProcess(
+                stage, name, Application.options(name, endpoints, Judge.PATIENT_TIMEOUT, false), oldLocks);
+    }
+
+    private static void compete(ClientProcess process) {
+        process.when(
+                process.client.lockAsync(JOBS),
+                (lock, failure) -> process.after(
+                        Duration.ofMillis(200),
+                        () -> process.when(((HeldLock) lock).closeAsync(), (nothing, never) -> compete(process))));
+    }
+
+    private static LockState jobs(SimulatedCluster cluster) {
+        return LockState.of(cluster.committedState(), JOBS.name());
+    }
+
+    private <T> T within(Duration time, CompletableFuture<T> call) {
+        assertThat(scheduler.runUntil(call::isDone, time))
+                .as("an answer within %s", time)
+                .isTrue();
+        return call.join();
+    }
+}

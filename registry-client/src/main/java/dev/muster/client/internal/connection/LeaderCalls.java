@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.connection.UnaryCalls.Node;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.v1.Header;
+import dev.muster.v1.StatusResponse;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * {@linkplain Race Races} for operations that the leader executes. They begin at the leader if the client may use its address, which
+ * saves the way through a follower. Confined to the event loop.
+ */
+public final class LeaderCalls {
+    private static final Duration RECENTLY = Duration.ofSeconds(1);
+
+    private final EventLoop loop;
+    private final NodePool nodePool;
+    private final UnaryCalls calls;
+    private final AnswerGuard guard;
+    private final Race.Route route = new ToLeader();
+
+    /** The last leader that a node has named. */
+    private String leader = "";
+
+    /** A leader at which a race was lost is not asked first for some time. Other nodes may reach it although this client does not. */
+    private String slowLeader = "";
+
+    private long slowUntil;
+    private String lastWinner = "";
+    private long wonNanos;
+
+    LeaderCalls(EventLoop loop, NodePool nodePool, UnaryCalls calls, AnswerGuard guard) {
+        this.loop = loop;
+        this.nodePool = nodePool;
+        this.calls = calls;
+        this.guard = guard;
+    }
+
+    /** Like {@link UnaryCalls#race(long, Function)}. */
+    public <R> CompletableFuture<R> race(long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
+        return race(loop.nanoTime(), deadlineNanos, operation);
+    }
+
+    /** A race for an operation that waits at the node. Before {@code dueNanos} only a failure makes it ask another node. */
+    public <R> CompletableFuture<R> race(
+            long dueNanos, long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
+        return calls.race(new Race.Plan(route, dueNanos, deadlineNanos), operation);
+    }
+
+    /** Records the address of the leader according to an answer. */
+    public void reported(String address) {
+        leader = address;
+    }
+
+    /** Returns whether the node at which the next race begins has just ended one. */
+    public boolean hasJustAnswered() {
+        return lastWinner.equals(route.first()) && loop.nanoTime() - wonNanos < RECENTLY.toNanos();
+    }
+
+    /** Returns whether the client may use an answer with this header; see {@link HomeCluster}. */
+    public boolean admits(Node node, Header answer) {
+        return guard.admits(node.address(), "", answer);
+    }
+
+    /** Returns whether the client knows no node except these. */
+    public boolean areAllNodes(Set<String> addresses) {
+        return addresses.containsAll(nodePool.addresses());
+    }
+
+    /**
+     * Runs a call whose refusal with {@code CONFLICT} counts only in the {@link HomeCluster}. A refusal has no header, so an unknown
+     * node is asked for its status afterwards. It is asked before if the client knows of other clusters.
+     */
+    public <R> CompletableFuture<R> unlessOtherCluster(Node node, Supplier<CompletableFuture<R>> call) {
+        CompletableFuture<R> answer =
+                guard.doubts(node.address()) ? check(node).thenCompose(admitted -> call.get()) : call.get();
+        return answer.exceptionallyCompose(
+                failure -> Futures.hasReason(failure, Reason.CONFLICT) && !guard.knows(node.address())
+                        ? check(node).thenCompose(admitted -> CompletableFuture.failedFuture(failure))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Void> check(Node node) {
+        return UnaryCalls.askForStatus(node).thenAccept(status -> {
+            if (!guard.admits(node.address(), status)) {
+                throw otherCluster(node);
+            }
+        });
+    }
+
+    /** Asks the node for a header that names its epoch. */
+    public static CompletableFuture<Header> epoch(Node node) {
+        return UnaryCalls.askForStatus(node).thenApply(StatusResponse::getHeader);
+    }
+
+    /** The failure after which a race continues at another node. */
+    public static MusterException otherCluster(Node node) {
+        return new MusterException(
+                Reason.WRONG_CLUSTER,
+                Fate.NOT_APPLIED,
+                "the node at " + node.address() + " belongs to a cluster that was replaced, or to another one than this"
+                        + " client uses; start the nodes of its cluster, or restart this process");
+    }
+
+    private final class ToLeader implements Race.Route {
+        @Override
+        public String first() {
+            boolean slow = leader.equals(slowLeader) && slowUntil - loop.nanoTime() > 0;
+            return !slow && nodePool.isUsable(leader) ? leader : nodePool.readAddress();
+        }
+
+        @Override
+        public void won(String first, String winner) {
+            lastWinner = winner;
+            wonNanos = loop.nanoTime();
+            if (winner.equals(first)) {
+                return;
+            }
+            nodePool.preferForReads(winner);
+            if (first.equals(leader)) {
+                slowLeader = leader;
+                slowUntil = wonNanos + NodePool.AVOID_TIME.toNanos();
+                leader = "";
+            }
+        }
+    }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.lock;
+
+import dev.muster.client.LockAdmin;
+import dev.muster.client.LockRequest;
+import dev.muster.client.LockStatus;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.connection.UnaryCalls;
+import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.v1.ListLocksRequest;
+import dev.muster.v1.ListLocksResponse;
+import dev.muster.v1.Lock;
+import dev.muster.v1.LocksGrpc;
+import dev.muster.v1.RevokeLockRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Spliterator;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** Lists and revokes locks by the service {@code Locks}, or in another way if the cluster does not have it. Thread-safe. */
+public final class GrpcLockAdmin implements LockAdmin {
+    private final UnaryCalls calls;
+    private final BlockingCalls blocking;
+    private final LockAdmin legacy;
+
+    public GrpcLockAdmin(UnaryCalls calls, BlockingCalls blocking, LockAdmin legacy) {
+        this.calls = calls;
+        this.blocking = blocking;
+        this.legacy = legacy;
+    }
+
+    @Override
+    public Stream<LockStatus> list() {
+        return StreamSupport.stream(
+                () -> withFallback(this::pages, legacy::list).spliterator(), Spliterator.ORDERED, false);
+    }
+
+    /** Reads the first page at once. */
+    private Stream<LockStatus> pages() {
+        return Stream.iterate(
+                        page(""), Objects::nonNull, last -> last.getNext().isEmpty() ? null : page(last.getNext()))
+                .flatMap(page -> page.getLocksList().stream())
+                .map(GrpcLockAdmin::status);
+    }
+
+    private ListLocksResponse page(String after) {
+        return blocking.awaitRead(calls.read(
+                LocksGrpc.getListMethod(),
+                ListLocksRequest.newBuilder().setAfter(after).build()));
+    }
+
+    private static LockStatus status(Lock lock) {
+        return new LockStatus(
+                lock.getName(),
+                lock.getOwner(),
+                lock.getToken(),
+                Instant.ofEpochMilli(lock.getAcquiredAtMillis()),
+                lock.getRevoked(),
+                lock.getKept(),
+                lock.hasRemainingMillis()
+                        ? Optional.of(Duration.ofMillis(lock.getRemainingMillis()))
+                        : Optional.empty(),
+                OptionalInt.of(lock.getWaiters()));
+    }
+
+    @Override
+    public Duration revoke(String name, boolean now) {
+        RevokeLockRequest request = RevokeLockRequest.newBuilder()
+                .setName(LockRequest.of(name).name())
+                .setNow(now)
+                .build();
+        return withFallback(
+                () -> Duration.ofMillis(blocking.await(calls.write(LocksGrpc.getRevokeMethod(), request))
+                        .getDelayMillis()),
+                () -> legacy.revoke(name, now));
+    }
+
+    private static <T> T withFallback(Supplier<T> service, Supplier<T> fallback) {
+        try {
+            return service.get();
+        } catch (MusterException e) {
+            if (e.reason() != Reason.UNSUPPORTED) {
+                throw e;
+            }
+            return fallback.get();
+        }
+    }
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.lock.hold;
+
+import java.util.concurrent.CompletableFuture;
+
+/** Waits for a lock by one of the protocols. Confined to the event loop. */
+public interface Attempt {
+    void start();
+
+    /** The hold, or a {@code MusterException}. Cancelling the result gives up. */
+    CompletableFuture<Hold> result();
+
+    /** Completes when the attempt has a result, and has left nothing else in the registry. */
+    CompletableFuture<Void> ended();
+}

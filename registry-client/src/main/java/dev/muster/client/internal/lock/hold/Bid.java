@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.lock.hold;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.MusterException.Reason;
+import java.time.Duration;
+
+/**
+ * What an {@link Attempt} asks for. The times are those of the loop's clock.
+ *
+ * @param name the name of the lock
+ * @param ttl the time for which a renewal extends the lock
+ * @param owner describes this process
+ * @param host the name of this host
+ * @param waitEnd until this time another process may hold the lock
+ * @param end until this time the registry has to answer
+ */
+public record Bid(String name, Duration ttl, String owner, String host, long waitEnd, long end) {
+    private static final Duration MAX_WAIT = Duration.ofDays(36_500);
+
+    /** Returns the time, or the longest one that fits into the clock. */
+    public static Duration limited(Duration time) {
+        return time.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : time;
+    }
+
+    /** Returns a copy that waits until this time at most. */
+    public Bid until(long limit) {
+        return waitEnd - limit <= 0 ? this : new Bid(name, ttl, owner, host, limit, limit + (end - waitEnd));
+    }
+
+    /** The failure of an attempt that has no definite answer. */
+    public MusterException unanswered(String detail) {
+        return new MusterException(
+                Reason.UNAVAILABLE,
+                Fate.NOT_APPLIED,
+                "no node has answered the request for the lock " + name + " (" + detail + ")");
+    }
+}

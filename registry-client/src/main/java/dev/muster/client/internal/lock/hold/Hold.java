@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.lock.hold;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The side of a {@link HeldLock} that talks to the registry. All times are those of the loop's clock. An operation fails with
+ * {@code LEASE_UNKNOWN} if the lock is lost. Confined to the event loop, except for {@link #token}.
+ */
+public interface Hold {
+    /** Why a lock is lost when a successor of its cluster answers. */
+    String RESTORED = "the registry was restored from a backup";
+
+    /** The clocks of two hosts differ by less than this part of the time that they measure. */
+    int CLOCK_DRIFT = 1_000;
+
+    /** The longest time for which the registry keeps a lock. */
+    Duration LONGEST_TIME = Duration.ofHours(1);
+
+    /**
+     * A successful renewal.
+     *
+     * @param sent when its request was sent
+     * @param safeUntil nobody else gets the lock before this time
+     */
+    record Renewal(long sent, long safeUntil) {}
+
+    long token();
+
+    /** According to the grant, nobody else gets the lock before this time. */
+    long grantedUntil();
+
+    /** The longest time between two renewals or confirmations. */
+    Duration longestInterval();
+
+    /** Extends the lock by its ttl. */
+    CompletableFuture<Renewal> renew(long deadline);
+
+    /** Confirms that a kept lock was not taken away. */
+    CompletableFuture<?> confirm(long deadline);
+
+    /**
+     * Makes the lock end at {@code end}, or after {@link #LONGEST_TIME}. The result is the time before which nobody else gets it. After
+     * a failure the old end or the new one may apply. One call at a time.
+     */
+    CompletableFuture<Long> keep(long end, long deadline);
+
+    /** Ends the hold for good, as {@link LockContext#release} describes. */
+    CompletableFuture<Void> release();
+
+    /** Begins to tell the lock of a loss that no operation reports. */
+    default void follow(HeldLock lock) {}
+
+    /** Ends {@link #follow}. */
+    default void unfollow() {}
+
+    /** The registry does not count this process as the holder any more, which may still be at work. */
+    default void takenAway() {}
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.lock.hold;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.connection.HomeCluster;
+import dev.muster.client.internal.connection.UnaryCalls;
+import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What locks need of their client. */
+public record LockContext(
+        EventLoop loop,
+        UnaryCalls calls,
+        HomeCluster home,
+        BlockingCalls blocking,
+        RandomGenerator random,
+        Duration requestTimeout) {
+    private static final Logger LOG = LoggerFactory.getLogger(LockContext.class);
+
+    /** Limits the calls that wait at a silent node. */
+    private static final Duration LONGEST_RACE = Duration.ofSeconds(10);
+
+    private static final Duration RELEASE_PAUSE = Duration.ofSeconds(1);
+
+    /** Returns the deadline for the next race of an operation that can be repeated until {@code limit}. */
+    public long raceEnd(long limit) {
+        return raceEnd(loop.nanoTime(), limit);
+    }
+
+    /** Like {@link #raceEnd(long)}, for an operation whose answer is not due before {@code due}. */
+    public long raceEnd(long due, long limit) {
+        return Math.min(limit, due + LONGEST_RACE.toNanos());
+    }
+
+    /**
+     * Releases a lock by a race with the given deadline. Completes when the registry has answered, or the request timeout has passed.
+     * Without an answer the race is repeated while that is {@code useful}.
+     */
+    public CompletableFuture<Void> release(
+            String lock, LongFunction<CompletableFuture<?>> race, BooleanSupplier useful) {
+        return race.apply(loop.nanoTime() + requestTimeout.toNanos()).handle((answer, failure) -> {
+            if (failure == null) {
+                return null;
+            }
+            if (Futures.hasReason(failure, Reason.UNAVAILABLE) && useful.getAsBoolean()) {
+                loop.schedule(RELEASE_PAUSE, () -> {
+                    var unused = release(lock, race, useful);
+                });
+            } else {
+                LOG.info(
+                        "the lock {} was not released and ends with its time: {}",
+                        lock,
+                        Futures.unwrap(failure).getMessage());
+            }
+            return null;
+        });
+    }
+
+    /** The failure of an operation of a {@link Hold} that has ended. */
+    public static MusterException lost(String why) {
+        return new MusterException(Reason.LEASE_UNKNOWN, Fate.NOT_APPLIED, why);
+    }
+}

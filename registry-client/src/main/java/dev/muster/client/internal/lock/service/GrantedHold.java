@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.lock.service;
+
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.connection.LeaderCalls;
+import dev.muster.client.internal.connection.UnaryCalls.Node;
+import dev.muster.client.internal.lock.hold.Bid;
+import dev.muster.client.internal.lock.hold.Hold;
+import dev.muster.client.internal.lock.hold.LockContext;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.v1.AcquireLockResponse;
+import dev.muster.v1.Header;
+import dev.muster.v1.LocksGrpc;
+import dev.muster.v1.ReleaseLockRequest;
+import dev.muster.v1.RenewLockRequest;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A lock that the service {@code Locks} has granted. Each operation is one call, and a race between the nodes. Confined to the event
+ * loop.
+ *
+ * <p>The handle has no effect in another cluster. But that cluster refuses it as the own one refuses a lock that is lost, so after a
+ * refusal the node is asked for its epoch.
+ */
+final class GrantedHold implements Hold {
+    /** Only a renewal tells the holder that its lock was taken away. */
+    static final Duration LONGEST_INTERVAL = Duration.ofMillis(2_500);
+
+    private final Bid bid;
+    private final AcquireLockResponse grant;
+    private final long grantedUntil;
+    private final ReleaseLockRequest release;
+    private final LockContext client;
+    private final EventLoop loop;
+    private final LeaderCalls leader;
+
+    /** The nodes at which another cluster has answered since the last renewal. */
+    private final Set<String> foreignNodes = new HashSet<>();
+
+    private int keepSequence;
+
+    /** The longest time that a request may have given the lock. */
+    private long longestNanos;
+
+    private boolean clusterGone;
+
+    GrantedHold(Bid bid, AcquireLockResponse grant, long grantedUntil, ReleaseLockRequest release, LockContext client) {
+        this.bid = bid;
+        this.grant = grant;
+        this.grantedUntil = grantedUntil;
+        this.release = release;
+        this.client = client;
+        this.loop = client.loop();
+        this.leader = client.calls().leader();
+        this.longestNanos = bid.ttl().toNanos();
+    }
+
+    /** Rounds a time up, and limits it to what the registry accepts. */
+    static int millis(long nanos) {
+        long limited = Math.max(0, Math.min(nanos, LONGEST_TIME.toNanos()));
+        return (int) TimeUnit.NANOSECONDS.toMillis(limited + TimeUnit.MILLISECONDS.toNanos(1) - 1);
+    }
+
+    @Override
+    public long token() {
+        return grant.getToken();
+    }
+
+    @Override
+    public long grantedUntil() {
+        return grantedUntil;
+    }
+
+    @Override
+    public Duration longestInterval() {
+        return LONGEST_INTERVAL;
+    }
+
+    @Override
+    public CompletableFuture<Renewal> renew(long deadline) {
+        return leader.race(deadline, node -> renewAt(node, RenewLockRequest.newBuilder()));
+    }
+
+    @Override
+    public CompletableFuture<?> confirm(long deadline) {
+        return renew(deadline);
+    }
+
+    @Override
+    public CompletableFuture<Long> keep(long end, long deadline) {
+        int sequence = ++keepSequence;
+        longestNanos = Math.max(longestNanos, TimeUnit.MILLISECONDS.toNanos(keepMillis(end)));
+        return leader.race(
+                        deadline,
+                        node -> renewAt(
+                                node,
+                                RenewLockRequest.newBuilder()
+                                        .setKeepMillis(keepMillis(end))
+                                        .setKeepSequence(sequence)))
+                .thenApply(Renewal::safeUntil);
+    }
+
+    /** The registry promises a little less than it is asked for, because its clock may be faster. */
+    private int keepMillis(long end) {
+        long remaining = Math.max(0, end - loop.nanoTime());
+        return millis(remaining + remaining / (CLOCK_DRIFT - 1) + TimeUnit.MILLISECONDS.toNanos(2));
+    }
+
+    private CompletableFuture<Renewal> renewAt(Node node, RenewLockRequest.Builder request) {
+        long sent = loop.nanoTime();
+        return node.call(
+                        LocksGrpc.getRenewMethod(),
+                        request.setName(bid.name()).setHandle(grant.getHandle()).build())
+                .exceptionallyCompose(failure -> explain(node, failure))
+                .thenApply(answer -> {
+                    checkEpoch(node, answer.getHeader());
+                    foreignNodes.clear();
+                    return new Renewal(sent, sent + TimeUnit.MILLISECONDS.toNanos(answer.getValidMillis()));
+                });
+    }
+
+    /** Fails with what a refusal means for the lock. A node that does not tell its epoch counts as one of this cluster. */
+    private <T> CompletableFuture<T> explain(Node node, Throwable failure) {
+        boolean notHeld = Futures.hasReason(failure, Reason.NOT_FOUND);
+        if (!notHeld && !Futures.hasReason(failure, Reason.UNSUPPORTED)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        return LeaderCalls.epoch(node)
+                .exceptionally(unanswered -> Header.getDefaultInstance())
+                .thenCompose(epoch -> {
+                    if (epoch.getEpochId() != 0) {
+                        checkEpoch(node, epoch);
+                    }
+                    return CompletableFuture.failedFuture(
+                            notHeld ? LockContext.lost("it has expired or was taken away") : failure);
+                });
+    }
+
+    /** Throws {@code WRONG_CLUSTER} if another node may answer for the cluster of the lock, and {@code LEASE_UNKNOWN} if none will. */
+    private void checkEpoch(Node node, Header answer) {
+        Header own = grant.getHeader();
+        boolean admitted = leader.admits(node, answer);
+        if (answer.getEpochId() == own.getEpochId() && admitted) {
+            return;
+        }
+        foreignNodes.add(node.address());
+        boolean restored = answer.getEpochOrdinal() > own.getEpochOrdinal()
+                || !client.home().admits(own);
+        if (restored || leader.areAllNodes(foreignNodes)) {
+            clusterGone = true;
+            throw LockContext.lost(restored ? RESTORED : "all nodes belong to another cluster");
+        }
+        throw LeaderCalls.otherCluster(node);
+    }
+
+    @Override
+    public CompletableFuture<Void> release() {
+        if (clusterGone) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long expiry = loop.nanoTime() + longestNanos;
+        return client.release(
+                bid.name(),
+                deadline -> leader.race(
+                        deadline,
+                        node -> node.call(LocksGrpc.getReleaseMethod(), release)
+                                .thenAccept(answer -> checkEpoch(node, answer.getHeader()))),
+                () -> expiry - loop.nanoTime() > 0 && client.home().admits(grant.getHeader()));
+    }
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.lock.service;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.connection.LeaderCalls;
+import dev.muster.client.internal.connection.UnaryCalls.Node;
+import dev.muster.client.internal.lock.hold.Attempt;
+import dev.muster.client.internal.lock.hold.Bid;
+import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.client.internal.lock.hold.Hold;
+import dev.muster.client.internal.lock.hold.LockContext;
+import dev.muster.client.internal.loop.Backoff;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.v1.AcquireLockRequest;
+import dev.muster.v1.AcquireLockResponse;
+import dev.muster.v1.LocksGrpc;
+import dev.muster.v1.ReleaseLockRequest;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits for a lock in the queue of the leader. Confined to the event loop.
+ *
+ * <p>A call that waits cannot be told from one at a node that hangs. So the wait is divided into rounds, at whose end a node has to
+ * answer. Each round is a race, and all its calls name the same contender, which keeps its place between them.
+ */
+public final class QueuedAttempt implements Attempt {
+    /** The round at a node that has not just answered. */
+    static final Duration FIRST_ROUND = Duration.ofMillis(250);
+
+    private static final Duration MIN_ROUND = Duration.ofSeconds(1);
+    private static final Duration MAX_ROUND = Duration.ofSeconds(5);
+
+    /** A call that ends with one of these reasons has not acquired the lock, and never will. */
+    private static final Set<Reason> REFUSALS = EnumSet.of(
+            Reason.CONFLICT,
+            Reason.INVALID,
+            Reason.LIMIT,
+            Reason.UNSUPPORTED,
+            Reason.PERMISSION_DENIED,
+            Reason.UNAUTHENTICATED);
+
+    private final Bid bid;
+    private final String contender;
+    private final LockContext client;
+    private final EventLoop loop;
+    private final LeaderCalls leader;
+    private final Backoff backoff;
+    private final CompletableFuture<Hold> result = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private @Nullable CompletableFuture<?> round;
+
+    /** The calls that were sent and not refused. Each of them may have acquired the lock, or may still do so. */
+    private int openCalls;
+
+    private boolean hasPlace;
+
+    private record Grant(AcquireLockResponse answer, long safeUntil) {}
+
+    public QueuedAttempt(Bid bid, String contender, LockContext client) {
+        this.bid = bid;
+        this.contender = contender;
+        this.client = client;
+        this.loop = client.loop();
+        this.leader = client.calls().leader();
+        this.backoff = new Backoff(client.random(), () -> 1);
+    }
+
+    @Override
+    public CompletableFuture<Hold> result() {
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    @Override
+    public void start() {
+        Futures.whenDone(result, (hold, failure) -> finished(hold != null));
+        nextRound();
+    }
+
+    private void nextRound() {
+        if (result.isDone()) {
+            return;
+        }
+        long due = Math.min(bid.waitEnd(), loop.nanoTime() + roundNanos());
+        long begin = Math.max(due, loop.nanoTime());
+        CompletableFuture<Grant> race =
+                leader.race(begin, client.raceEnd(begin, bid.end()), node -> acquireAt(node, due));
+        round = race;
+        Futures.whenDone(race, (grant, failure) -> {
+            if (grant != null) {
+                granted(grant);
+            } else {
+                failed(Objects.requireNonNull(failure), due);
+            }
+        });
+    }
+
+    /** If a node hangs with the grant, the next round still finds a third of the ttl that the holder can use. */
+    private long roundNanos() {
+        return leader.hasJustAnswered()
+                ? Math.max(MIN_ROUND.toNanos(), Math.min(bid.ttl().toNanos() / 3, MAX_ROUND.toNanos()))
+                : FIRST_ROUND.toNanos();
+    }
+
+    private CompletableFuture<Grant> acquireAt(Node node, long due) {
+        return leader.unlessOtherCluster(node, () -> send(node, due));
+    }
+
+    private CompletableFuture<Grant> send(Node node, long due) {
+        long sent = loop.nanoTime();
+        boolean keepPlace = bid.waitEnd() - due > 0;
+        AcquireLockRequest request = AcquireLockRequest.newBuilder()
+                .setName(bid.name())
+                .setTtlMillis((int) bid.ttl().toMillis())
+                .setWaitMillis(GrantedHold.millis(due - sent))
+                .setOwner(bid.owner())
+                .setHost(bid.host())
+                .setContender(contender)
+                .setKeepPlace(keepPlace)
+                .build();
+        openCalls++;
+        return node.call(LocksGrpc.getAcquireMethod(), request)
+                .whenComplete((grant, failure) -> {
+                    if (failure instanceof MusterException refusal && REFUSALS.contains(refusal.reason())) {
+                        openCalls--;
+                        hasPlace = refusal.reason() == Reason.CONFLICT ? keepPlace : hasPlace;
+                    }
+                })
+                .thenApply(grant -> admit(node, grant, sent));
+    }
+
+    private Grant admit(Node node, AcquireLockResponse grant, long sent) {
+        if (!leader.admits(node, grant.getHeader())) {
+            var unused = node.call(LocksGrpc.getReleaseMethod(), release(grant));
+            throw LeaderCalls.otherCluster(node);
+        }
+        leader.reported(grant.getLeader());
+        return new Grant(grant, sent + TimeUnit.MILLISECONDS.toNanos(grant.getValidMillis()));
+    }
+
+    private void granted(Grant grant) {
+        // Unlike the handle, the contender also stops a delayed copy of the request for the lock.
+        ReleaseLockRequest release = openCalls > 1 ? release() : release(grant.answer());
+        Hold hold = new GrantedHold(bid, grant.answer(), grant.safeUntil(), release, client);
+        if (HeldLock.isUsable(hold, bid.ttl(), loop.nanoTime())) {
+            result.complete(hold);
+        } else {
+            tryAgain(bid.unanswered("the lock had ended when the answer arrived"));
+        }
+    }
+
+    private void failed(Throwable failure, long due) {
+        if (!(failure instanceof MusterException refusal)) {
+            result.completeExceptionally(failure);
+        } else if (refusal.reason() == Reason.UNAVAILABLE) {
+            tryAgain(bid.unanswered(refusal.detail()));
+        } else if (refusal.reason() != Reason.CONFLICT || loop.nanoTime() - bid.waitEnd() >= 0) {
+            result.completeExceptionally(refusal);
+        } else if (due - loop.nanoTime() > FIRST_ROUND.toNanos() / 2) {
+            // The node has not waited.
+            tryAgain(refusal);
+        } else {
+            backoff.reset();
+            nextRound();
+        }
+    }
+
+    /** Begins another round after a pause, or ends the attempt with this failure if no time is left. */
+    private void tryAgain(MusterException failure) {
+        Duration pause = backoff.next();
+        if (bid.end() - loop.nanoTime() > pause.toNanos()) {
+            loop.schedule(pause, this::nextRound);
+        } else {
+            result.completeExceptionally(failure);
+        }
+    }
+
+    private void finished(boolean acquired) {
+        if (!acquired && round != null) {
+            round.cancel(false);
+        }
+        if (acquired || (openCalls == 0 && !hasPlace)) {
+            ended.complete(null);
+            return;
+        }
+        long expiry = loop.nanoTime() + bid.ttl().toNanos();
+        Futures.whenDone(
+                client.release(
+                        bid.name(),
+                        deadline -> leader.race(deadline, this::releaseAt),
+                        () -> expiry - loop.nanoTime() > 0),
+                (nothing, never) -> ended.complete(null));
+    }
+
+    private CompletableFuture<Void> releaseAt(Node node) {
+        return node.call(LocksGrpc.getReleaseMethod(), release()).thenAccept(answer -> {
+            if (!leader.admits(node, answer.getHeader())) {
+                throw LeaderCalls.otherCluster(node);
+            }
+        });
+    }
+
+    private ReleaseLockRequest release(AcquireLockResponse grant) {
+        return ReleaseLockRequest.newBuilder()
+                .setName(bid.name())
+                .setHandle(grant.getHandle())
+                .build();
+    }
+
+    private ReleaseLockRequest release() {
+        return ReleaseLockRequest.newBuilder()
+                .setName(bid.name())
+                .setContender(contender)
+                .build();
+    }
+}

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.lock.service;
+
+import static dev.muster.client.internal.Outcomes.done;
+import static dev.muster.client.internal.Outcomes.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterLock;
+import dev.muster.client.internal.lock.hold.HeldLock;
+import dev.muster.v1.AcquireLockRequest;
+import dev.muster.v1.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** How a client waits in the queue of a lock, and leaves it. */
+final class QueuedAttemptTest extends ServiceFixture {
+    private static final Duration ROUND = TTL.dividedBy(3);
+
+    /** Lets the wait of the next call pass, and refuses it. */
+    private AcquireLockRequest endRound() {
+        var call = node.nextAcquire();
+        muster.loop.advance(Duration.ofMillis(call.request().getWaitMillis()));
+        call.refuse(Reason.REASON_CONFLICT);
+        return call.request();
+    }
+
+    @Test
+    void freeLockTakesOneCallAndItsReleaseOneAtTheLeader() {
+        node.leader = other.fake.address();
+        node.fake.status = request -> {
+            throw new AssertionError("a further call");
+        };
+        HeldLock lock = acquire(BILLING);
+        assertThat(lock.token()).isEqualTo(ScriptedNode.TOKEN);
+
+        CompletableFuture<Void> closed = lock.closeAsync();
+
+        assertThat(other.release().getHandle()).isEqualTo(ScriptedNode.HANDLE);
+        done(closed);
+        settle(0);
+    }
+
+    @Test
+    void waitIsDividedIntoCallsThatKeepThePlaceExceptForTheLast() {
+        var attempt = muster.client.lockAsync(BILLING.maxWait(Duration.ofSeconds(5)));
+
+        List<AcquireLockRequest> calls = List.of(endRound(), endRound(), endRound());
+
+        assertThat(failure(attempt).reason()).isEqualTo(MusterException.Reason.CONFLICT);
+        assertThat(calls).extracting(AcquireLockRequest::getWaitMillis).containsExactly(250, 4_000, 750);
+        assertThat(calls).extracting(AcquireLockRequest::getKeepPlace).containsExactly(true, true, false);
+        assertThat(calls)
+                .extracting(AcquireLockRequest::getContender)
+                .containsOnly(calls.get(0).getContender());
+        settle(0);
+    }
+
+    @Test
+    void waitContinuesAtAnotherNodeWhenOneHangs() {
+        var attempt = muster.client.lockAsync(BILLING.maxWait(HOUR));
+        String contender = endRound().getContender();
+        node.nextAcquire();
+        muster.loop.advance(ROUND);
+        settle(1);
+
+        muster.loop.advance(PATIENCE);
+        var repeated = other.nextAcquire();
+        other.grant(repeated, TTL);
+
+        assertThat(repeated.request().getContender()).isEqualTo(contender);
+        var unused = ((HeldLock) done(attempt)).closeAsync();
+        assertThat(other.release().getContender())
+                .as("the call at the hanging node must not acquire the lock again")
+                .isEqualTo(contender);
+    }
+
+    @Test
+    void timeOfAGrantCountsFromTheSendingOfItsCall() {
+        var attempt = muster.client.lockAsync(BILLING.maxWait(HOUR));
+        endRound();
+        var call = node.nextAcquire();
+        muster.loop.advance(Duration.ofSeconds(3));
+
+        node.grant(call, TTL.plusSeconds(2));
+
+        assertThat(done(attempt).remainingTime()).isEqualTo(TTL.minusSeconds(1).minus(MARGIN));
+    }
+
+    @Test
+    void grantThatArrivesTooLateIsRequestedAgain() {
+        var attempt = muster.client.lockAsync(BILLING);
+        var late = node.nextAcquire();
+        muster.loop.skip(TTL.minus(MARGIN));
+
+        node.grant(late, TTL);
+        until(() -> {
+            muster.loop.advance(Duration.ZERO);
+            return !node.acquires.isEmpty() || attempt.isDone();
+        });
+
+        assertThat(attempt).isNotDone();
+        node.grant(node.nextAcquire(), TTL);
+        assertThat(done(attempt).remainingTime()).isEqualTo(TTL.minus(MARGIN));
+    }
+
+    @Test
+    void cancelledAttemptEndsItsCallAndReleasesItsContender() {
+        var attempt = muster.client.lockAsync(BILLING.maxWait(HOUR));
+        var call = node.nextAcquire();
+
+        attempt.cancel(false);
+
+        done(call.cancelled());
+        assertThat(node.release().getContender()).isEqualTo(call.request().getContender());
+    }
+
+    @Test
+    void refusalAfterAnUnknownOutcomeReleasesTheContender() {
+        var attempt = muster.client.lockAsync(BILLING);
+        var unanswered = node.nextAcquire();
+        muster.loop.advance(PATIENCE);
+
+        other.nextAcquire().refuse(Reason.REASON_CONFLICT);
+
+        assertThat(failure(attempt).reason()).isEqualTo(MusterException.Reason.CONFLICT);
+        assertThat(other.release().getContender())
+                .isEqualTo(unanswered.request().getContender());
+    }
+
+    @Test
+    void refusalThatWaitingCannotChangeEndsTheWait() {
+        var attempt = muster.client.lockAsync(BILLING.maxWait(HOUR));
+
+        node.nextAcquire().refuse(Reason.REASON_PERMISSION_DENIED);
+
+        assertThat(failure(attempt).reason()).isEqualTo(MusterException.Reason.PERMISSION_DENIED);
+        settle(0);
+    }
+
+    @Test
+    void waitsDoNotHoldUpARenewal() {
+        acquire(BILLING);
+        int waits = 300;
+        List<CompletableFuture<MusterLock>> attempts = Stream.generate(
+                        () -> muster.client.lockAsync(BILLING.maxWait(HOUR)))
+                .limit(waits)
+                .toList();
+        until(() -> node.acquires.size() == waits);
+
+        muster.loop.advance(RENEWAL);
+
+        node.confirm(node.nextRenewal(), TTL);
+        assertThat(attempts).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void clientReturnsToTheServiceAfterAnUpgrade() {
+        var before = muster.client.lockAsync(BILLING.maxWait(HOUR));
+        node.nextAcquire().refuse(Reason.REASON_UNSUPPORTED);
+        node.fake.nextWatch();
+        before.cancel(false);
+
+        muster.loop.skip(Duration.ofSeconds(10));
+        var after = muster.client.lockAsync(BILLING);
+
+        until(() -> node.acquires.size() + other.acquires.size() == 1);
+        ScriptedNode asked = node.acquires.isEmpty() ? other : node;
+        asked.grant(asked.nextAcquire(), TTL);
+        assertThat(done(after).isHeld()).isTrue();
+    }
+}
