@@ -34,7 +34,8 @@ public final class MusterLockProvider implements ExtensibleLockProvider {
      * Creates a provider.
      *
      * @param client the connection to the registry; the caller closes it
-     * @param application the first part of the names of all locks. Instances of the same application exclude each other
+     * @param application the first part of the names of all locks. Instances of the same application exclude each other. Locks
+     *     ignore the namespace of the client, so systems that share a registry need prefixes, as in {@code test.billing}
      * @throws IllegalArgumentException if the name of a lock cannot begin with {@code application}
      */
     public MusterLockProvider(MusterClient client, String application) {

@@ -42,11 +42,18 @@ final class TimedLock extends AbstractSimpleLock {
 
     private void end() {
         Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - begin);
-        if (rest.compareTo(SHORTEST) >= 0 && lock.isHeld()) {
-            keepFor(rest);
-        } else {
-            lock.close();
+        if (rest.compareTo(SHORTEST) >= 0) {
+            try {
+                keepFor(rest);
+                return;
+            } catch (LockException e) {
+                if (lock.isHeld()) {
+                    throw e;
+                }
+            }
         }
+        // A lock that was taken away waits for this, too.
+        lock.close();
     }
 
     @Override

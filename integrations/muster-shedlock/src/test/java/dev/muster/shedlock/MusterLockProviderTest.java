@@ -90,6 +90,10 @@ final class MusterLockProviderTest {
                 .orElseThrow();
     }
 
+    private void takeAway() {
+        otherClient.writeDirect(Change.deregister(new InstanceKey("locks", "billing." + report, "holder")));
+    }
+
     private boolean isLocked() {
         return otherClient.locks().map(LockHolder::lock).anyMatch(("billing." + report)::equals);
     }
@@ -112,6 +116,7 @@ final class MusterLockProviderTest {
 
         acquire(provider, task("reports of customer #7 / EU", LONG, ZERO));
         acquire(new MusterLockProvider(muster.client(), "shipping"), report());
+        acquire(new MusterLockProvider(muster.client(), "test.billing"), report());
     }
 
     @Test
@@ -233,13 +238,23 @@ final class MusterLockProviderTest {
     }
 
     @Test
-    void lockThatAnOperatorGaveToAnotherHostCannotBeExtended() {
+    void lockThatWasTakenAwayCannotBeExtendedAndWaitsForItsTask() {
         SimpleLock lock = acquire(provider, report());
-        otherClient.writeDirect(Change.deregister(new InstanceKey("locks", "billing." + report, "holder")));
-        acquire(otherHost, report());
+        takeAway();
 
         assertThat(lock.extend(LONG, ZERO)).isEmpty();
-        assertThat(isLocked()).isTrue();
+        assertThat(otherHost.lock(report())).isEmpty();
+    }
+
+    @Test
+    void lockThatWasTakenAwayIsFreeWhenItsTaskEnds() {
+        SimpleLock lock = acquire(provider, report(LONG, LONG));
+        takeAway();
+        assertThat(otherHost.lock(report())).isEmpty();
+
+        lock.unlock();
+
+        acquire(otherHost, report()).unlock();
     }
 
     @Test

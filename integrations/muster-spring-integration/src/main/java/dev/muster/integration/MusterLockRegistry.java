@@ -5,12 +5,14 @@ import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
+import org.springframework.integration.util.CheckedCallable;
+import org.springframework.integration.util.CheckedRunnable;
 
 /**
  * The locks of an application with several processes, kept in a Muster registry. For aggregators, resequencers and file filters with
@@ -31,16 +33,16 @@ public final class MusterLockRegistry implements ExpirableLockRegistry, Renewabl
     /** More locks are only remembered while threads hold them. */
     private static final int CAPACITY = 100_000;
 
-    private final MusterClient client;
+    private final NamedLock.InUse inUse;
     private final String application;
     private final Duration ttl;
 
-    /** By the lower-case name, in the order of use. The registry does not distinguish upper and lower case. */
-    private final Map<String, SharedLock> locks = new LinkedHashMap<>(16, 0.75f, true) {
+    /** By the lower-case name, in the order of use. */
+    private final Map<String, NamedLock> locks = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, SharedLock> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, NamedLock> eldest) {
             return size() > CAPACITY && !eldest.getValue().isInUse();
         }
     };
@@ -49,7 +51,8 @@ public final class MusterLockRegistry implements ExpirableLockRegistry, Renewabl
      * Creates a registry whose locks are free 15 s after the end of a killed process.
      *
      * @param client the connection to the registry; the caller closes it
-     * @param application the first part of the names of all locks. Instances of the same application exclude each other
+     * @param application the first part of the names of all locks. Instances of the same application exclude each other. Locks
+     *     ignore the namespace of the client, so systems that share a registry need prefixes, as in {@code test.billing}
      */
     public MusterLockRegistry(MusterClient client, String application) {
         this(client, application, LockRequest.DEFAULT_TTL);
@@ -61,13 +64,13 @@ public final class MusterLockRegistry implements ExpirableLockRegistry, Renewabl
      * @param ttl how long the locks of a killed process stay locked, see {@link LockRequest#ttl}
      */
     public MusterLockRegistry(MusterClient client, String application, Duration ttl) {
-        this.client = Objects.requireNonNull(client, "client");
+        this.inUse = new NamedLock.InUse(Objects.requireNonNull(client, "client"));
         this.application = Objects.requireNonNull(application, "application");
         this.ttl = LockRequest.of(application, "key").ttl(ttl).ttl();
     }
 
     /**
-     * Returns the lock with this key.
+     * Returns the lock with this key. Keys that differ only in upper and lower case can be the same lock.
      *
      * @throws IllegalArgumentException if the key is not a string
      */
@@ -76,15 +79,14 @@ public final class MusterLockRegistry implements ExpirableLockRegistry, Renewabl
         return lock(lockKey);
     }
 
-    private SharedLock lock(Object lockKey) {
+    private NamedLock lock(Object lockKey) {
         if (!(lockKey instanceof String key)) {
             throw new IllegalArgumentException(
                     "lockKey: " + lockKey + " (expected: a string, which other processes can have, too)");
         }
         LockRequest request = LockRequest.of(application, key).ttl(ttl);
         synchronized (locks) {
-            return locks.computeIfAbsent(
-                    request.name().toLowerCase(Locale.ROOT), name -> new SharedLock(client, request));
+            return locks.computeIfAbsent(NamedLock.name(request), name -> new NamedLock(request, inUse));
         }
     }
 
@@ -115,7 +117,34 @@ public final class MusterLockRegistry implements ExpirableLockRegistry, Renewabl
         renewLock(lockKey);
     }
 
-    /** Forgets locks that no thread holds and none has acquired within the last {@code age} milliseconds. */
+    // Spring Integration 7 has made the interfaces generic. This class implements their raw types, whose methods would
+    // throw Throwable.
+
+    @Override
+    public <E extends Throwable> void executeLocked(Object lockKey, CheckedRunnable<E> runnable)
+            throws E, InterruptedException {
+        ExpirableLockRegistry.super.executeLocked(lockKey, runnable);
+    }
+
+    @Override
+    public <T, E extends Throwable> T executeLocked(Object lockKey, CheckedCallable<T, E> callable)
+            throws E, InterruptedException {
+        return ExpirableLockRegistry.super.executeLocked(lockKey, callable);
+    }
+
+    @Override
+    public <E extends Throwable> void executeLocked(Object lockKey, Duration wait, CheckedRunnable<E> runnable)
+            throws E, InterruptedException, TimeoutException {
+        ExpirableLockRegistry.super.executeLocked(lockKey, wait, runnable);
+    }
+
+    @Override
+    public <T, E extends Throwable> T executeLocked(Object lockKey, Duration wait, CheckedCallable<T, E> callable)
+            throws E, InterruptedException, TimeoutException {
+        return ExpirableLockRegistry.super.executeLocked(lockKey, wait, callable);
+    }
+
+    /** Forgets locks that no thread holds and none has used within the last {@code age} milliseconds. */
     @Override
     public void expireUnusedOlderThan(long age) {
         long now = System.nanoTime();

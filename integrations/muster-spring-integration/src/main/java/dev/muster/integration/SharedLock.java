@@ -14,16 +14,15 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock between the threads of all processes. The threads of this process compete for a {@link ReentrantLock}, and the one that has it
+ * A lock between the threads of all processes, with the methods of {@link java.util.concurrent.locks.Lock}.
+ * The threads of this process compete for a {@link ReentrantLock}, and the one that has it
  * competes with other processes. A thread whose lock is lost can acquire it anew after it was told so. Thread-safe.
  */
-final class SharedLock implements Lock {
+final class SharedLock {
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
     private static final long MIN_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -35,15 +34,12 @@ final class SharedLock implements Lock {
     /** Only the thread that has {@link #threads} uses this. */
     private @Nullable MusterLock held;
 
-    private volatile long lastUse = System.nanoTime();
-
     SharedLock(MusterClient client, LockRequest request) {
         this.client = client;
         this.request = request;
     }
 
-    @Override
-    public void lock() {
+    void lock() {
         threads.lock();
         if (isNested()) {
             requireHeld();
@@ -52,7 +48,7 @@ final class SharedLock implements Lock {
         CompletableFuture<MusterLock> attempt = attempt(FOREVER);
         try {
             // Not interruptible.
-            acquired(attempt.join());
+            held = attempt.join();
         } catch (CompletionException e) {
             throw failure(e.getCause());
         } finally {
@@ -60,8 +56,7 @@ final class SharedLock implements Lock {
         }
     }
 
-    @Override
-    public void lockInterruptibly() throws InterruptedException {
+    void lockInterruptibly() throws InterruptedException {
         threads.lockInterruptibly();
         if (isNested()) {
             requireHeld();
@@ -69,7 +64,7 @@ final class SharedLock implements Lock {
         }
         CompletableFuture<MusterLock> attempt = attempt(FOREVER);
         try {
-            acquired(attempt.get());
+            held = attempt.get();
         } catch (ExecutionException e) {
             throw failure(e.getCause());
         } finally {
@@ -77,26 +72,28 @@ final class SharedLock implements Lock {
         }
     }
 
-    /** Waits for an answer of the registry at most for the request timeout of the client. */
-    @Override
-    public boolean tryLock() {
+    /** Waits for an answer of the registry at most for the request timeout of the client. Not interruptible. */
+    boolean tryLock() {
         if (!threads.tryLock()) {
             return false;
         }
         if (isNested()) {
             return isStillHeld();
         }
+        CompletableFuture<MusterLock> attempt = attempt(Duration.ZERO);
         try {
-            return tryAcquire(Duration.ZERO, Long.MAX_VALUE);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            held = attempt.join();
+            return true;
+        } catch (CompletionException e) {
+            requireConflict(e.getCause());
             return false;
+        } finally {
+            endUnlessAcquired(attempt);
         }
     }
 
     /** Waits for an answer of the registry for a second even if the time is shorter: a free lock is acquired then. */
-    @Override
-    public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+    boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         long begin = System.nanoTime();
         if (!threads.tryLock(time, unit)) {
             return false;
@@ -118,15 +115,13 @@ final class SharedLock implements Lock {
     private boolean tryAcquire(Duration maxWait, long limit) throws InterruptedException {
         CompletableFuture<MusterLock> attempt = attempt(maxWait);
         try {
-            acquired(attempt.get(limit, TimeUnit.NANOSECONDS));
+            held = attempt.get(limit, TimeUnit.NANOSECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof MusterException refusal && refusal.reason() == Reason.CONFLICT) {
-                return false;
-            }
-            throw failure(e.getCause());
+            requireConflict(e.getCause());
+            return false;
         } finally {
             endUnlessAcquired(attempt);
         }
@@ -141,9 +136,10 @@ final class SharedLock implements Lock {
         }
     }
 
-    private void acquired(MusterLock lock) {
-        held = lock;
-        lastUse = System.nanoTime();
+    private static void requireConflict(@Nullable Throwable cause) {
+        if (!(cause instanceof MusterException refusal) || refusal.reason() != Reason.CONFLICT) {
+            throw failure(cause);
+        }
     }
 
     private void endUnlessAcquired(CompletableFuture<MusterLock> attempt) {
@@ -193,8 +189,7 @@ final class SharedLock implements Lock {
         return current;
     }
 
-    @Override
-    public void unlock() {
+    void unlock() {
         MusterLock current = current();
         if (isNested()) {
             threads.unlock();
@@ -211,11 +206,20 @@ final class SharedLock implements Lock {
         }
     }
 
+    /** Waits for the registry also in an interrupted thread. Otherwise the next attempt could find the lock still held. */
     private void release() {
         MusterLock current = held;
         held = null;
-        if (current != null) {
+        if (current == null) {
+            return;
+        }
+        boolean interrupted = Thread.interrupted();
+        try {
             current.close();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -225,23 +229,8 @@ final class SharedLock implements Lock {
                         + " was lost; another process may have changed what it protects (expected: a check of the fencing token there)");
     }
 
-    @Override
-    public Condition newCondition() {
-        throw new UnsupportedOperationException("locks between processes have no conditions");
-    }
-
-    /** Whether a thread holds the lock or waits for it. */
-    boolean isInUse() {
+    /** Whether a thread holds the lock. */
+    boolean isLocked() {
         return threads.isLocked();
-    }
-
-    /** When a thread has acquired the lock last, in the time of {@link System#nanoTime}. */
-    long lastUse() {
-        return lastUse;
-    }
-
-    @Override
-    public String toString() {
-        return "lock " + request.name() + (isInUse() ? " (in use)" : "");
     }
 }

@@ -45,7 +45,7 @@ final class LeaderInitiatorTest {
 
     private LockRegistryLeaderInitiator initiator(String name, MusterClient client) {
         LockRegistryLeaderInitiator initiator = new LockRegistryLeaderInitiator(
-                new MusterLockRegistry(client, "billing"), new DefaultCandidate(name, role) {
+                new MusterLockRegistry(client, "billing", Duration.ofSeconds(6)), new DefaultCandidate(name, role) {
                     @Override
                     public void onGranted(Context context) {
                         term.acquireUninterruptibly();

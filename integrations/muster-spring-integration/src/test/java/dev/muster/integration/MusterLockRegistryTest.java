@@ -57,13 +57,17 @@ final class MusterLockRegistryTest {
         return otherClient.locks().map(LockHolder::lock).toList();
     }
 
-    /** Ends the lock as an operator does, and waits until its holder knows. */
-    private void takeAway() {
+    /** Acquires the lock, ends it as an operator does, and waits until its holder knows. Frequent renewals tell it soon. */
+    private Lock acquireAndLose() {
+        MusterLockRegistry renewing = new MusterLockRegistry(muster.client(), "billing", Duration.ofSeconds(3));
+        Lock lost = renewing.obtain("group-7");
+        lost.lock();
         otherClient.writeDirect(Change.deregister(new InstanceKey("locks", "billing.group-7", "holder")));
         await().pollInSameThread()
                 .atMost(SOON)
-                .untilAsserted(() -> assertThatThrownBy(() -> registry.renewLock("group-7"))
+                .untilAsserted(() -> assertThatThrownBy(() -> renewing.renewLock("group-7"))
                         .isInstanceOf(IllegalStateException.class));
+        return lost;
     }
 
     @Test
@@ -185,40 +189,35 @@ final class MusterLockRegistryTest {
 
     @Test
     void releaseOfALostLockFails() {
-        lock.lock();
-        takeAway();
+        Lock lost = acquireAndLose();
 
-        assertThatThrownBy(lock::unlock)
+        assertThatThrownBy(lost::unlock)
                 .isInstanceOf(ConcurrentModificationException.class)
                 .hasMessageContaining("billing.group-7 was lost");
 
-        assertThat(lock.tryLock()).isTrue();
-        lock.unlock();
+        assertThat(lost.tryLock()).isTrue();
+        lost.unlock();
     }
 
     @Test
     void threadThatAsksAgainLearnsThatItsLockIsLost() throws Exception {
-        lock.lock();
-        takeAway();
-        otherLock.lock();
+        Lock lost = acquireAndLose();
 
-        assertThat(lock.tryLock()).isFalse();
+        assertThat(lost.tryLock()).isFalse();
 
-        assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
-        otherLock.unlock();
-        assertThat(inOtherThread(lock::tryLock))
+        assertThatThrownBy(lost::unlock).isInstanceOf(IllegalMonitorStateException.class);
+        assertThat(inOtherThread(lost::tryLock))
                 .as("other threads are not blocked")
                 .isTrue();
     }
 
     @Test
     void nestedLockFailsIfTheLockIsLost() {
-        lock.lock();
-        takeAway();
+        Lock lost = acquireAndLose();
 
-        assertThatThrownBy(lock::lock).isInstanceOf(ConcurrentModificationException.class);
-        assertThat(lock.tryLock()).isTrue();
-        lock.unlock();
+        assertThatThrownBy(lost::lock).isInstanceOf(ConcurrentModificationException.class);
+        assertThat(lost.tryLock()).isTrue();
+        lost.unlock();
     }
 
     @Test
@@ -256,6 +255,48 @@ final class MusterLockRegistryTest {
 
         assertThat(registry.obtain("unused")).isNotSameAs(unused);
         assertThat(registry.obtain("group-7")).isSameAs(lock);
+        lock.unlock();
+    }
+
+    @Test
+    void forgottenLockIsTheSameLockAsTheNextOneWithItsKey() {
+        registry.expireUnusedOlderThan(0);
+
+        lock.lock();
+
+        assertThat(registry.token("group-7")).isPositive();
+        Lock next = registry.obtain("group-7");
+        assertThat(next.tryLock()).isTrue();
+        next.unlock();
+        lock.unlock();
+        assertThat(heldLocks()).isEmpty();
+    }
+
+    @Test
+    void interruptedThreadAcquiresAFreeLockAndReleasesIt() {
+        Thread.currentThread().interrupt();
+        try {
+            for (int i = 0; i < 5; i++) {
+                assertThat(lock.tryLock()).isTrue();
+                lock.unlock();
+                assertThat(otherLock.tryLock()).isTrue();
+                otherLock.unlock();
+            }
+            assertThat(Thread.currentThread().isInterrupted()).isTrue();
+        } finally {
+            Thread.interrupted();
+        }
+    }
+
+    @Test
+    void prefixSeparatesTwoSystems() {
+        lock.lock();
+
+        Lock ofTest = new MusterLockRegistry(otherClient, "test.billing").obtain("group-7");
+
+        assertThat(ofTest.tryLock()).isTrue();
+        assertThat(heldLocks()).containsExactly("billing.group-7", "test.billing.group-7");
+        ofTest.unlock();
         lock.unlock();
     }
 
