@@ -6,11 +6,9 @@ import dev.muster.cli.context.Context;
 import dev.muster.cli.context.Deadline;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.Durations;
-import dev.muster.cli.process.CommandGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** Hands a backup to the program of the user, which copies it elsewhere. Stateless. */
 final class BackupProgram {
@@ -31,7 +29,7 @@ final class BackupProgram {
         String name = "--then " + program;
         List<String> command = List.of(program.toString(), backup.toString());
         Deadline deadline = context.deadline(time);
-        try (CommandGroup group = CommandGroup.start(command, Map.of(), time.plus(GUARD_DELAY))) {
+        try (CommandGroup group = CommandGroup.start(command, time.plus(GUARD_DELAY))) {
             // If this process has stalled, the guard has killed the program already.
             if (!group.ends(time) || (group.exitCode().join() == KILLED && deadline.isExpired())) {
                 throw new CliException(
