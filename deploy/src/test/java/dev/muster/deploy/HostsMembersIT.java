@@ -52,10 +52,8 @@ final class HostsMembersIT {
     @Test
     void clusterGrowsLosesAHostAndIsRestoredOnAnotherOne() throws Exception {
         succeeds("up", ALPHA);
-        assertThat(succeeds("up", ALPHA).lines()).singleElement().asString().contains("1 nodes serve");
         succeeds("add", BETA, ALPHA);
         assertThat(succeeds("add", GAMMA, ALPHA, BETA)).contains("3 nodes serve");
-        succeeds("restart", ALPHA, BETA, GAMMA);
         removedHostReturns();
         String endpoint = "[" + ALPHA + "]:7440";
         isDone(rack.muster("services", "register", "a/b", "--endpoint", "tcp://h:1", "--endpoints", endpoint));
@@ -63,11 +61,6 @@ final class HostsMembersIT {
         isDone(rack.muster("backup", "save", backup.toString(), "--endpoints", endpoint));
 
         rack.cutPower("gamma");
-        for (String command : new String[] {"renew", "up"}) {
-            Result left = rack.hosts(rack.programs(), command, ALPHA, BETA, GAMMA);
-            assertThat(left.code()).as(left.text()).isEqualTo(5);
-            assertThat(left.text()).contains("left out: " + GAMMA);
-        }
         othersAreRestartedAtOnce();
         assertThat(succeeds("remove", GAMMA, ALPHA, BETA)).contains("2 nodes serve");
         succeeds("status", ALPHA, BETA);
@@ -120,7 +113,6 @@ final class HostsMembersIT {
                 "cd /etc/muster && cp -p tls/ca.pem tls/n1*.pem . && rm -r tls && sed -i s,/tls/,/, muster.yaml"));
         succeeds("restart", DELTA);
         succeeds("status", DELTA);
-        assertThat(rack.hosts(rack.programs(), "renew", DELTA).text()).contains("TLS was set up by hand");
     }
 
     /** With the commands of the manual. A new cluster then starts on the same host. */

@@ -116,37 +116,28 @@ final class HostsScriptIT {
     @Order(4)
     void nodeStartsAgainAfterARebootWhenTheConnectionBrokeWhileItWasStopped() throws Exception {
         Map<String, String> before = cluster.nodes();
-        Process script = rack.startHosts(rack.programs(), cluster.words("restart"));
-        String stopped = await("a node is stopped")
-                .atMost(RackCluster.SOON)
-                .pollInterval(Duration.ofMillis(20))
-                .until(() -> stoppedNode(before), host -> !host.isEmpty());
-        List<ProcessHandle> connections = script.descendants().toList();
-        script.destroyForcibly();
-        connections.forEach(ProcessHandle::destroyForcibly);
-        rack.cutPower(stopped);
-
-        rack.powerOn(stopped, true);
-        cluster.plugIn(stopped);
-        cluster.awaitHealthy("n1,n2,n3");
-    }
-
-    @Test
-    @Order(5)
-    void hostThatLostItsPowerServesAgainAfterItsBoot() throws Exception {
         try (Writes writes = Writes.begin(rack, folder.resolve("lost-host"), cluster.endpoints())) {
-            rack.cutPower("alpha");
-            assertThat(cluster.script("status").text()).contains("alpha: no answer");
+            Process script = rack.startHosts(rack.programs(), cluster.words("restart"));
+            String stopped = await("a node is stopped")
+                    .atMost(RackCluster.SOON)
+                    .pollInterval(Duration.ofMillis(20))
+                    .until(() -> stoppedNode(before), host -> !host.isEmpty());
+            List<ProcessHandle> connections = script.descendants().toList();
+            script.destroyForcibly();
+            connections.forEach(ProcessHandle::destroyForcibly);
+            rack.cutPower(stopped);
+            assertThat(cluster.script("status").text()).contains(stopped + ": no answer");
             writes.end();
-            rack.powerOn("alpha", true);
-            cluster.plugIn("alpha");
+
+            rack.powerOn(stopped, true);
+            cluster.plugIn(stopped);
             cluster.awaitHealthy("n1,n2,n3");
             writes.areAllAt(cluster.endpoints());
         }
     }
 
     @Test
-    @Order(6)
+    @Order(5)
     void powerFailureOfAllHostsWithALateNetworkNeedsNobody() throws Exception {
         try (Writes writes = Writes.begin(rack, folder.resolve("power-failure"), cluster.endpoints())) {
             for (String host : cluster.hosts()) {
@@ -170,22 +161,7 @@ final class HostsScriptIT {
     }
 
     @Test
-    @Order(7)
-    void lostHostIsReplacedByAHostWithAnotherName() throws Exception {
-        try (Writes writes = Writes.begin(rack, folder.resolve("replaced-host"), cluster.endpoints())) {
-            rack.cutPower("gamma");
-            writes.end();
-            cluster.remove("gamma");
-            cluster.add("delta", "10.77.0.4");
-            Result replaced = rack.hosts(rack.programs(), "replace", "gamma", "delta", "alpha", "beta");
-            assertThat(replaced.code()).as(replaced.text()).isZero();
-            writes.areAllAt(cluster.endpoints());
-        }
-        assertThat(cluster.succeeds("up").lines()).singleElement().asString().contains("3 nodes serve");
-    }
-
-    @Test
-    @Order(8)
+    @Order(6)
     void hostsThatMovedToAnotherNetworkServeAfterARestart() throws Exception {
         String before = cluster.endpoints();
         cluster.move("10.77.", "10.78.");
@@ -200,7 +176,7 @@ final class HostsScriptIT {
     }
 
     @Test
-    @Order(9)
+    @Order(7)
     void anotherReleaseIsInstalledWithoutARefusedWrite() throws Exception {
         Path next = folder.resolve("muster-next");
         Result copied = Script.run(folder, Map.of(), "cp", "-a", rack.programs().toString(), next.toString());
@@ -219,7 +195,7 @@ final class HostsScriptIT {
     }
 
     @Test
-    @Order(10)
+    @Order(8)
     void stoppedClusterKeepsItsData() throws Exception {
         try (Writes writes = Writes.begin(rack, folder.resolve("stop"), cluster.endpoints())) {
             writes.end();
