@@ -26,8 +26,8 @@ tests:
       - {series: 'muster_backups{job="m", instance="a", state="good"}', values: '2x1209 1x3 2x436 1x5 2x142'}
       - {series: 'muster_backups{job="m", instance="a", state="failing"}', values: '0x1209 1x3 0x585'}
       # The follower is restarted.
-      - {series: 'muster_followed_backups{job="m", instance="a", state="current"}', values: '1x1197 0x3 1x598'}
-      - {series: 'muster_followed_backups{job="m", instance="a", state="ended"}', values: '0x1197 1x3 0x598'}
+      - {series: 'muster_followed_backups{job="m", instance="a", state="current"}', values: '1x1209 0x3 1x586'}
+      - {series: 'muster_followed_backups{job="m", instance="a", state="ended"}', values: '0x1209 1x3 0x586'}
       - {series: 'muster_instances{job="m", instance="a"}', values: '100x1600 80x199'}
       # One node restarts, and a keeper is replaced within five minutes.
       - {series: 'muster_keepers{job="m", instance="a"}', values: '3x1199 0x3 3x596'}
