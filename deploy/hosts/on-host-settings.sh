@@ -28,10 +28,13 @@ configure() {
 # Whether this host has no node yet, or nothing that starts it. It may have a keeper for services, of any release.
 is_new_node() { ! [[ -e $settings ]] || { ! [[ -e $manifest ]] && ! has_server_unit && has_no_node; }; }
 
-# Makes the keeper use the cluster in "peers". A host for services names its cluster in a variable, which would win.
+# Makes the keeper use the cluster in "peers". A host for services names its cluster in a variable, which would win. It
+# stays if it names all members, as it does with the endpoints of two sites. usage: use_peers MEMBER...
 use_peers() {
-  local file=/etc/muster/environment
-  if grep -qsE '^[[:space:]]*MUSTER_ENDPOINTS=' "$file"; then
+  local file=/etc/muster/environment named member lacks=''
+  named=$(grep -sE '^[[:space:]]*MUSTER_ENDPOINTS=' "$file" | tr -s "=,\"' " '\n') || true
+  for member in "${@#*=}"; do grep -qxF -- "${member% *}" <<<"$named" || lacks=yes; done
+  if [[ -n $named && -n $lacks ]]; then
     sed -E 's/^[[:space:]]*MUSTER_ENDPOINTS=/# With a node on this host, the keeper uses "peers" of muster.yaml.\n# &/' \
       "$file" | put "$(stat -L -c %a -- "$file")" "$file"
   fi
@@ -40,7 +43,7 @@ use_peers() {
 # Writes the settings of the node, which uses TLS if it has a certificate. The keeper and the commands read the members
 # of the cluster from "peers".
 write_settings() {
-  if is_new_node; then use_peers; fi
+  if is_new_node; then use_peers "${@:2}"; fi
   if ! [[ -e $settings ]]; then
     # Somebody else may have restored a backup there. The folder may be the root of a disk.
     find /var/lib/muster -mindepth 1 -maxdepth 1 ! -name lost+found -exec chown -R muster:muster {} +

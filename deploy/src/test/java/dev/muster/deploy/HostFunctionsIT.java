@@ -148,6 +148,15 @@ final class HostFunctionsIT {
     }
 
     @Test
+    void endpointsOfBothSitesStay() throws Exception {
+        write("etc/muster/environment", "MUSTER_ENDPOINTS=first:7440,alpha:7440\n");
+
+        succeeds("use_peers 'n1=alpha:7440 alpha'");
+
+        assertThat(root.resolve("etc/muster/environment")).hasContent("MUSTER_ENDPOINTS=first:7440,alpha:7440");
+    }
+
+    @Test
     void hostWithANodeKeepsItsReleaseAndItsVariables() throws Exception {
         succeeds("rm $home");
         write("opt/muster/lib/registry-server-8.jar", "");
