@@ -246,7 +246,7 @@ furnish() {
   ssh-keygen -q -t ed25519 -N '' -f etc/ssh/rack-key
   cp "$rack/key.pub" etc/ssh/rack-users
   printf '%s\n' 'HostKey /etc/ssh/rack-key' 'AuthorizedKeysFile /etc/ssh/rack-users' 'StrictModes no' \
-    'PermitRootLogin prohibit-password' 'UseDNS no' >etc/ssh/rack
+    'PermitRootLogin prohibit-password' 'UseDNS no' 'Subsystem sftp internal-sftp' >etc/ssh/rack
   printf '%s\n' '[Service]' 'ExecStart=/usr/sbin/sshd -D -f /etc/ssh/rack' 'RuntimeDirectory=sshd' 'UMask=0027' \
     '[Install]' \
     'WantedBy=multi-user.target' >etc/systemd/system/rack-sshd.service

@@ -15,7 +15,7 @@ final class Manual {
     /** Returns the blocks of commands under a heading. */
     static List<String> commands(String heading) throws IOException {
         String text = Files.readString(Rack.DISTRIBUTION.resolve("OPERATING.md"));
-        int start = text.indexOf("### " + heading + "\n");
+        int start = text.indexOf("## " + heading + "\n");
         assertThat(start).as(heading).isNotNegative();
         int end = text.indexOf("\n#", start + 1);
         return Arrays.stream(text.substring(start, end).split("```sh\n", -1))

@@ -209,7 +209,8 @@ final class Rack {
 
     /** Runs commands of the manual in the parent of the folder "tls", on a machine that is none of the hosts. */
     Result shell(String commands) throws IOException, InterruptedException {
-        String setup = "cd \"$0\"; PATH=$1:$PATH; ssh() { command ssh $MUSTER_SSH_OPTIONS \"$@\"; }\n";
+        String setup = "cd \"$0\"; PATH=$1:$PATH; ssh() { command ssh $MUSTER_SSH_OPTIONS \"$@\"; }\n"
+                + "scp() { command scp $MUSTER_SSH_OPTIONS \"$@\"; }\n";
         String path = programs.resolve("bin").toString();
         return run(Stream.of("bash", "-e", "-c", setup + commands, folder.toString(), path));
     }
@@ -267,7 +268,12 @@ final class Rack {
 
     /** Prepares a Java program of this build that runs on a machine of the network that is none of the hosts. */
     ProcessBuilder program(Class<?> main, String... arguments) {
-        ProcessBuilder program = new ProcessBuilder(enter(javaCommand(main, arguments)));
+        return command(javaCommand(main, arguments).toArray(String[]::new));
+    }
+
+    /** Prepares a command that runs on a machine of the network that is none of the hosts. */
+    ProcessBuilder command(String... words) {
+        ProcessBuilder program = new ProcessBuilder(enter(Stream.of(words)));
         program.environment().putAll(variables());
         return program;
     }
