@@ -15,7 +15,6 @@ import dev.muster.v1.LocksGrpc;
 import dev.muster.v1.RevokeLockRequest;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Spliterator;
@@ -43,10 +42,13 @@ public final class GrpcLockAdmin implements LockAdmin {
 
     /** Reads the first page at once. */
     private Stream<LockStatus> pages() {
-        return Stream.iterate(
-                        page(""), Objects::nonNull, last -> last.getNext().isEmpty() ? null : page(last.getNext()))
-                .flatMap(page -> page.getLocksList().stream())
+        return Stream.iterate(Optional.of(page("")), Optional::isPresent, last -> last.flatMap(this::pageAfter))
+                .flatMap(page -> page.orElseThrow().getLocksList().stream())
                 .map(GrpcLockAdmin::status);
+    }
+
+    private Optional<ListLocksResponse> pageAfter(ListLocksResponse last) {
+        return last.getNext().isEmpty() ? Optional.empty() : Optional.of(page(last.getNext()));
     }
 
     private ListLocksResponse page(String after) {

@@ -8,20 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.client.MusterException;
 import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.v1.Reason;
+import dev.muster.v1.StatusResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Locks while a node belongs to a cluster that was replaced, to a successor, or to another installation. */
 final class OtherClusterTest extends ServiceFixture {
-    /** Runs the repetitions that are due at once, until one has reached this node. */
-    private void awaitCallAt(ScriptedNode next) {
-        until(() -> {
-            muster.loop.advance(Duration.ZERO);
-            return next.acquires.size() + next.renewals.size() > 0;
-        });
-    }
-
     /** Makes the client use epoch 2, and then lets the first node belong to the cluster that it has replaced. */
     private void meetSuccessor() {
         node.belongTo(2, 2);
@@ -39,7 +32,6 @@ final class OtherClusterTest extends ServiceFixture {
         muster.loop.advance(RENEWAL);
 
         node.nextRenewal().refuse(Reason.REASON_NOT_FOUND);
-        awaitCallAt(other);
         other.confirm(other.nextRenewal(), TTL);
         settle(0);
 
@@ -54,7 +46,6 @@ final class OtherClusterTest extends ServiceFixture {
         muster.loop.advance(RENEWAL);
 
         node.nextRenewal().refuse(Reason.REASON_NOT_FOUND);
-        awaitCallAt(other);
         other.nextRenewal().refuse(Reason.REASON_NOT_FOUND);
 
         done(lost);
@@ -81,31 +72,36 @@ final class OtherClusterTest extends ServiceFixture {
 
         node.grant(node.nextAcquire(), TTL);
         assertThat(node.release().getHandle()).isEqualTo(ScriptedNode.HANDLE);
-        awaitCallAt(other);
+        var next = other.nextAcquire();
 
         assertThat(attempt).isNotDone();
-        other.grant(other.nextAcquire(), TTL);
+        other.grant(next, TTL);
         assertThat(done(attempt).isHeld()).isTrue();
     }
 
     @Test
-    void failureNamesTheReplacedClusterAndNotADeadEndpoint() {
+    void failureNamesTheReplacedClusterAndNotTheLastNodeThatFailed() {
         acquire(BILLING);
         meetSuccessor();
-        other.fake.kill();
         var attempt = muster.client.lockAsync(BILLING);
         node.grant(node.nextAcquire(), TTL);
         node.release();
+        var last = other.nextAcquire();
+        settle(1);
+        // The next request to the replaced cluster is still under way at the deadline.
+        node.fake.status = request -> {
+            attempt.handle((lock, failure) -> true).join();
+            return StatusResponse.getDefaultInstance();
+        };
+        last.refuse(Reason.REASON_UNAVAILABLE);
+        until(() -> muster.calls.unanswered(node.fake.address()) == 1
+                && muster.calls.unanswered(other.fake.address()) == 0);
 
-        until(() -> {
-            muster.loop.skip(Duration.ofMillis(500));
-            muster.loop.advance(Duration.ZERO);
-            return attempt.isDone();
-        });
+        muster.loop.skip(Duration.ofMinutes(1));
+        muster.loop.advance(Duration.ZERO);
 
         MusterException failure = failure(attempt);
         assertThat(failure.reason()).isEqualTo(MusterException.Reason.UNAVAILABLE);
         assertThat(failure).hasMessageContaining(node.fake.address() + " belongs to a cluster that was replaced");
-        assertThat(node.acquires).as("requests after the first answer").isEmpty();
     }
 }

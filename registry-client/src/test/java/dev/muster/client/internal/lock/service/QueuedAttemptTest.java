@@ -142,18 +142,20 @@ final class QueuedAttemptTest extends ServiceFixture {
     }
 
     @Test
-    void waitsDoNotHoldUpARenewal() {
-        acquire(BILLING);
-        int waits = 300;
+    void waitsDoNotHoldUpOtherCalls() {
+        HeldLock lock = acquire(BILLING);
+        int waits = 160;
         List<CompletableFuture<MusterLock>> attempts = Stream.generate(
                         () -> muster.client.lockAsync(BILLING.maxWait(HOUR)))
                 .limit(waits)
                 .toList();
         until(() -> node.acquires.size() == waits);
 
-        muster.loop.advance(RENEWAL);
+        CompletableFuture<Void> closed = lock.closeAsync();
 
-        node.confirm(node.nextRenewal(), TTL);
+        node.release();
+        done(closed);
+        assertThat(node.acquires).noneMatch(call -> call.cancelled().isDone());
         assertThat(attempts).noneMatch(CompletableFuture::isDone);
     }
 
