@@ -10,7 +10,7 @@ import com.tngtech.archunit.lang.ArchRule;
 
 @AnalyzeClasses(packages = {"dev.muster.testing", "dev.muster.tests"})
 final class ArchitectureTest {
-    /** The exceptions are the class that starts and ends a node, and the simulation, which composes nodes and clients itself. */
+    /** The exceptions are the class that starts and ends a node, and the packages that compose nodes or clients themselves. */
     @ArchTest
     static final ArchRule testKitUsesOnlyTheClientApi = noClasses()
             .that()
@@ -18,7 +18,7 @@ final class ArchitectureTest {
             .and()
             .doNotHaveSimpleName("EmbeddedNode")
             .and()
-            .resideOutsideOfPackage("dev.muster.testing.simulation..")
+            .resideOutsideOfPackages("dev.muster.testing.simulation..", "dev.muster.testing.oldlocks")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

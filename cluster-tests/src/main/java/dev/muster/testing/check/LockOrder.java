@@ -59,14 +59,22 @@ public final class LockOrder {
 
     private static List<Stay> stays(List<QueueCall> calls) {
         List<Stay> stays = new ArrayList<>();
+        // The end of any other request may have cost the contender its place.
+        long doubtUntil = Long.MIN_VALUE;
         for (QueueCall call : calls) {
             long sent = call.span().from();
             long waitEnd = sent + call.maxWait().toNanos();
             if (!call.refused() || call.span().until() - waitEnd > SOON.toNanos()) {
+                doubtUntil = Math.max(doubtUntil, call.span().until());
+                continue;
+            }
+            if (sent < doubtUntil) {
                 continue;
             }
             int last = stays.size() - 1;
-            if (last >= 0 && sent - stays.get(last).span().until() <= SOON.toNanos()) {
+            if (last >= 0
+                    && doubtUntil <= stays.get(last).first().span().from()
+                    && sent - stays.get(last).span().until() <= SOON.toNanos()) {
                 Stay longer = stays.get(last);
                 stays.set(last, new Stay(longer.first(), new Span(longer.span().from(), waitEnd)));
             } else {

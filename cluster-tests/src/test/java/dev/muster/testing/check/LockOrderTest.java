@@ -40,6 +40,13 @@ final class LockOrderTest {
     }
 
     @Test
+    void waiterLosesItsPlaceWithItsConnection() {
+        QueueCall broken = new QueueCall("a", "jobs", "a", span(5, 5), Duration.ofSeconds(5), false);
+
+        assertThat(check(CALM, refused(0, 5), WINNER, broken, refused(5, 10))).isEmpty();
+    }
+
+    @Test
     void newLeaderMayChangeTheOrder() {
         Conditions newLeader =
                 new Conditions(CALM.working(), CALM.healthy(), Set.of(), List.of(), List.of(at(5)), List.of());

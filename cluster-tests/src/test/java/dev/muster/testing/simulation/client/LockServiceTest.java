@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Promises of locks that random runs seldom put to the test. */
+@Tag("long")
 final class LockServiceTest {
     private static final List<Member> MEMBERS = Stream.of("n1", "n2", "n3")
             .map(name -> new Member(name, name + ":7400"))
