@@ -181,14 +181,11 @@
     <profile>
       <!-- Packages for operating systems, see docs/PACKAGES.md: ./mvnw -DskipTests -Ppackages package -pl deploy -am -->
       <id>packages</id>
+      <properties>
+        <!-- The image can be built only on Debian and Ubuntu. -->
+        <image.skip>false</image.skip>
+      </properties>
       <dependencies>
-        <dependency>
-          <!-- The schema of manifests, for a test. -->
-          <groupId>io.kubernetes</groupId>
-          <artifactId>client-java-api</artifactId>
-          <version>27.0.1</version>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <!-- The schema of cert-manager. The test reads only the types of its fields, and needs no parser. -->
           <groupId>io.fabric8</groupId>
@@ -265,6 +262,16 @@
                       <dst>/usr/share/doc/muster/copyright</dst>
                     </data>
                     <data>
+                      <src>${project.build.directory}/changelog.gz</src>
+                      <type>file</type>
+                      <dst>/usr/share/doc/muster/changelog.gz</dst>
+                    </data>
+                    <data>
+                      <src>${project.basedir}/src/main/deb/lintian-overrides</src>
+                      <type>file</type>
+                      <dst>/usr/share/lintian/overrides/muster</dst>
+                    </data>
+                    <data>
                       <src>${project.basedir}/src/main/deb/needrestart.conf</src>
                       <type>file</type>
                       <dst>/etc/needrestart/conf.d/muster.conf</dst>
@@ -286,12 +293,25 @@
             <artifactId>exec-maven-plugin</artifactId>
             <executions>
               <execution>
+                <id>changelog</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>gzip</executable>
+                  <commandlineArgs>-9 --no-name --stdout src/main/deb/changelog</commandlineArgs>
+                  <outputFile>${project.build.directory}/changelog.gz</outputFile>
+                </configuration>
+              </execution>
+              <execution>
                 <id>image</id>
                 <phase>package</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>
                 <configuration>
+                  <skip>${image.skip}</skip>
                   <executable>${project.basedir}/src/main/image/build.sh</executable>
                   <arguments>
                     <argument>${project.build.directory}/muster-${project.version}</argument>

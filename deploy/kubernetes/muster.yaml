@@ -1,124 +1,217 @@
-# A cluster of three nodes with TLS. docs/PACKAGES.md describes how to install, scale, upgrade and restore it.
+# A cluster of three nodes with TLS.
+# Rendered from the chart. PACKAGES.md describes how to use this file.
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: muster
-  labels: {app.kubernetes.io/name: muster}
+  labels:
+    app.kubernetes.io/name: muster
+    app.kubernetes.io/instance: "muster"
+    app.kubernetes.io/version: "0.4.0"
 data:
   # The settings of all nodes. The name of each node is that of its pod.
   muster.yaml: |
+    # For the commands in the pods. The nodes use MUSTER_PEERS, whose names also work in other namespaces.
     peers:
       - muster-0=muster-0.muster:7440
       - muster-1=muster-1.muster:7440
       - muster-2=muster-2.muster:7440
     listen: 0.0.0.0:7440
+    http.monitoring: 0.0.0.0:7449
     tls:
       mode: require
       ca: /etc/muster/tls/ca.crt
       cert: /etc/muster/tls/tls.crt
       key: /etc/muster/tls/tls.key
-    http.monitoring: 0.0.0.0:7449
 ---
 # The names of the pods, which keep them when their addresses change.
 apiVersion: v1
 kind: Service
 metadata:
   name: muster
-  labels: {app.kubernetes.io/name: muster}
+  labels:
+    app.kubernetes.io/name: muster
+    app.kubernetes.io/instance: "muster"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   clusterIP: None
   # Nodes have to find each other before they are ready.
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/name: muster}
+  selector:
+    app.kubernetes.io/name: muster
   ports:
     - {name: grpc, port: 7440}
     - {name: raft, port: 7441}
     - {name: http, port: 7442}
 ---
+# One address that leads only to ready nodes.
+apiVersion: v1
+kind: Service
+metadata:
+  name: muster-client
+  labels:
+    app.kubernetes.io/name: muster
+    app.kubernetes.io/instance: "muster"
+    app.kubernetes.io/version: "0.4.0"
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: muster
+  ports:
+    - {name: grpc, port: 7440}
+    - {name: http, port: 7442}
+---
+# Refuses to evict a pod while another one is not ready. Upgrades rely on it.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: muster
-  labels: {app.kubernetes.io/name: muster}
+  labels:
+    app.kubernetes.io/name: muster
+    app.kubernetes.io/instance: "muster"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {app.kubernetes.io/name: muster}
+    matchLabels:
+      app.kubernetes.io/name: muster
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: muster
-  labels: {app.kubernetes.io/name: muster}
+  labels:
+    app.kubernetes.io/name: muster
+    app.kubernetes.io/instance: "muster"
+    app.kubernetes.io/version: "0.4.0"
 spec:
   serviceName: muster
   replicas: 3
   # After a failure of all pods, none is ready before a majority runs.
   podManagementPolicy: Parallel
+  # A rolling update ignores the disruption budget, and can stop a pod while another one is down. "pods.sh restart"
+  # replaces the pods.
+  updateStrategy:
+    type: OnDelete
+    # Removes what Kubernetes has added to the StatefulSet of release 0.3.0.
+    rollingUpdate: null
   selector:
-    matchLabels: {app.kubernetes.io/name: muster}
+    matchLabels:
+      app.kubernetes.io/name: muster
   template:
     metadata:
-      labels: {app.kubernetes.io/name: muster}
+      labels:
+        app.kubernetes.io/name: muster
+        app.kubernetes.io/instance: "muster"
       annotations:
-        prometheus.io/scrape: "true"
+        checksum/settings: 2690584581c334fab0132c5c8ca8eb82710b3218d47c7fcb5a4e793f37f4988d
         prometheus.io/port: "7449"
+        prometheus.io/scrape: "true"
     spec:
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       # Variables of services have names like settings: MUSTER_PORT.
       enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
-                matchLabels: {app.kubernetes.io/name: muster}
-      containers:
-        - name: muster
+                matchLabels:
+                  app.kubernetes.io/name: muster
+      initContainers:
+        # Keeps the node from starting while pods.sh works on its volume. Otherwise it ends at once.
+        - name: hold
+          command: [bash, -c, 'trap "exit 1" TERM; while [[ -e /run/hold/$MUSTER_NODE ]]; do sleep 1; done']
           image: muster:0.4.0
+          imagePullPolicy: IfNotPresent
           env:
             - name: MUSTER_NODE
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - {name: MUSTER_CONFIG, value: /etc/muster/muster.yaml}
+            - name: MUSTER_PEERS
+              value: muster-0=muster-0.muster.$(POD_NAMESPACE).svc:7440,muster-1=muster-1.muster.$(POD_NAMESPACE).svc:7440,muster-2=muster-2.muster.$(POD_NAMESPACE).svc:7440
             # For the commands of "kubectl exec".
             - {name: MUSTER_CACERT, value: /etc/muster/operator/ca.crt}
             - {name: MUSTER_CERT, value: /etc/muster/operator/tls.crt}
             - {name: MUSTER_KEY, value: /etc/muster/operator/tls.key}
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 200m
+              memory: 512Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/muster}
+            - {name: settings, mountPath: /etc/muster, readOnly: true}
+            - {name: hold, mountPath: /run/hold, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+      containers:
+        - name: muster
+          image: muster:0.4.0
+          imagePullPolicy: IfNotPresent
+          env:
+            - name: MUSTER_NODE
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - {name: MUSTER_CONFIG, value: /etc/muster/muster.yaml}
+            - name: MUSTER_PEERS
+              value: muster-0=muster-0.muster.$(POD_NAMESPACE).svc:7440,muster-1=muster-1.muster.$(POD_NAMESPACE).svc:7440,muster-2=muster-2.muster.$(POD_NAMESPACE).svc:7440
+            # For the commands of "kubectl exec".
+            - {name: MUSTER_CACERT, value: /etc/muster/operator/ca.crt}
+            - {name: MUSTER_CERT, value: /etc/muster/operator/tls.crt}
+            - {name: MUSTER_KEY, value: /etc/muster/operator/tls.key}
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 200m
+              memory: 512Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/muster}
+            - {name: settings, mountPath: /etc/muster, readOnly: true}
+            - {name: hold, mountPath: /run/hold, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
           ports:
             - {name: grpc, containerPort: 7440}
             - {name: raft, containerPort: 7441}
             - {name: http, containerPort: 7442}
             - {name: monitoring, containerPort: 7449}
-          # A node waits for free disk space and for its admission, so it has time to start.
+          # Passes also while a node waits for disk space, for its peers or for its admission.
           livenessProbe:
             httpGet: {path: /livez, port: monitoring}
+            failureThreshold: 6
             initialDelaySeconds: 30
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: monitoring}
             periodSeconds: 2
             timeoutSeconds: 2
-          resources:
-            requests: {cpu: 200m, memory: 512Mi}
-            limits: {memory: 512Mi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/muster}
-            - {name: settings, mountPath: /etc/muster, readOnly: true}
-            - {name: tmp, mountPath: /tmp}
       volumes:
         - name: settings
           projected:
@@ -137,8 +230,11 @@ spec:
                     - {key: ca.crt, path: operator/ca.crt}
                     - {key: tls.crt, path: operator/tls.crt}
                     - {key: tls.key, path: operator/tls.key}
+        - name: hold
+          configMap: {name: muster-hold, optional: true}
         - name: tmp
           emptyDir: {}
+  # Cannot be changed, so it has no labels.
   volumeClaimTemplates:
     - metadata:
         name: data

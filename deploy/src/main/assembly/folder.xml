@@ -17,6 +17,7 @@
       <includes>
         <include>hosts.sh</include>
         <include>hosts/*.sh</include>
+        <include>pods.sh</include>
       </includes>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
@@ -45,6 +46,14 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>kubernetes</directory>
+      <excludes>
+        <exclude>render.sh</exclude>
+      </excludes>
+      <outputDirectory>kubernetes</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <!-- The manual. Its pages link to each other. -->
       <directory>../docs</directory>
       <outputDirectory>.</outputDirectory>
@@ -54,6 +63,10 @@
   <files>
     <file>
       <source>../LICENSE</source>
+    </file>
+    <file>
+      <source>src/main/image/Dockerfile</source>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>target/openapi.json</source>

@@ -6,6 +6,8 @@
 # The result is an archive for "docker load" and "podman load", and also an image layout of the Open Container Initiative.
 # usage: build.sh DISTRIBUTION VERSION JAVA_HOME TIME ARCHIVE
 set -euo pipefail
+# The files belong to root, and the user of the image has to read them.
+umask 022
 distribution=$1 version=$2 java=$3 time=$4 archive=$5
 
 packages=(base-files bash-static busybox-static libc6 libgcc-s1 libstdc++6 zlib1g)
@@ -14,10 +16,13 @@ modules=java.base,java.management,java.naming,java.net.http,java.sql,jdk.crypto.
 modules+=,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs
 user=10001
 
+# A failed build must not leave the image of an earlier one.
+rm -f -- "$archive"
 for program in apt-get dpkg-deb "$java/bin/jlink"; do
   command -v "$program" >/dev/null || {
-    echo "image: left out, because there is no program $program (expected: Debian or Ubuntu, and a JDK)" >&2
-    exit
+    echo "image: there is no program $program (expected: Debian or Ubuntu, and a JDK); build with -Dimage.skip," \
+      "and then use the Dockerfile of the distribution" >&2
+    exit 1
   }
 done
 work=$(mktemp -d)
@@ -32,6 +37,9 @@ mkdir -p "$layout/blobs/sha256" "$work/debs" "$system"/{usr/bin,etc,lib,lib64,op
 unpack() {
   local package file library
   (cd "$work/debs" && apt-get download -qq "${packages[@]}")
+  # This package has the license of libgcc and libstdc++. Its name contains their version.
+  package=$(dpkg-deb --field "$work"/debs/libgcc-s1_*.deb Depends | grep -o 'gcc-[0-9]*-base')
+  (cd "$work/debs" && apt-get download -qq "$package")
   # Older packages have their files in /bin and /lib, newer ones in /usr.
   mkdir -p "$work"/unpacked/usr/{bin,lib}
   ln -s usr/bin usr/lib "$work/unpacked"
@@ -51,6 +59,15 @@ unpack() {
   done
   for library in "$system"/lib/ld-linux*; do ln -s "../lib/${library##*/}" "$system/lib64/"; done
   cp "$work/unpacked/usr/lib/os-release" "$system/etc/os-release"
+}
+
+# The file "copyright" of each package, and the texts that these files refer to.
+add_licenses() {
+  local package
+  for package in "${packages[@]}"; do
+    install -D -m 0644 "$work/unpacked/usr/share/doc/$package/copyright" "$system/usr/share/doc/$package/copyright"
+  done
+  cp -R "$work/unpacked/usr/share/common-licenses" "$system/usr/share"
 }
 
 describe_system() {
@@ -73,10 +90,10 @@ add_blob() {
 }
 
 # Makes a layer of a part of a folder. Adds it to layers, and the digest of its uncompressed form to contents.
-# usage: add_layer OWNER FOLDER PART
+# usage: add_layer GROUP FOLDER PART
 layers=() contents=()
 add_layer() {
-  tar --create --format=gnu --sort=name --mtime="$time" --owner="$1" --group="$1" --numeric-owner \
+  tar --create --format=gnu --sort=name --mtime="$time" --owner=0 --group="$1" --numeric-owner \
     --file="$work/layer.tar" -C "$2" "$3"
   contents+=("\"sha256:$(digest "$work/layer.tar")\"")
   gzip --no-name --force "$work/layer.tar"
@@ -133,15 +150,16 @@ END
 }
 
 unpack
+add_licenses
 describe_system
 "$java/bin/jlink" --add-modules "$modules" --strip-debug --no-header-files --no-man-pages --output "$system/opt/java"
 cp -R "$distribution"/{bin,lib,conf,LICENSE,sbom.json} "$programs/opt/muster"
 ln -s /opt/muster/bin/muster "$programs/usr/bin/muster"
 chmod -R u=rwX,go=rX "$system/opt" "$programs"
-chmod 0700 "$data/var/lib/muster"
+chmod 2770 "$data/var/lib/muster"
 add_layer 0 "$system" .
 add_layer 0 "$programs" .
-# The only folder that the user of the image can write.
+# Like a volume of Kubernetes: each user with the group of the image can write it.
 add_layer "$user" "$data" var/lib/muster
 write_image
 tar --create --format=gnu --sort=name --mtime="$time" --owner=0 --group=0 --numeric-owner --file="$archive.new" -C "$layout" .

@@ -132,15 +132,16 @@ memory_of() {
   echo "$top/rack-$(readlink /proc/1/ns/pid | tr -dc 0-9)-$1"
 }
 
-# Replaces the settings of all containers by the files of a folder, which belong to the user of the image.
+# Replaces the settings of all containers by the files of a folder, which only root and the group of the image can read.
 configure() {
   rm -rf -- "$rack/settings/"*
   cp -R "$1/." "$rack/settings"
   chown -R --reference "$rack/image/var/lib/muster" "$rack/settings"
+  chmod -R u=rwX,g=rX,o= "$rack/settings"
 }
 
-# Gives all containers volumes like those of Kubernetes with fsGroup: they belong to root and to the group of the image.
-use_group_volumes() { touch "$rack/group-volumes"; }
+# Runs all containers as OpenShift does: as this user with the group 0, and with the group of their volumes as a further one.
+run_as() { sed -i -E "s/--userspec=[0-9]+:([0-9]+)/--userspec=$1:0 --groups=\1/" "$rack/start"; }
 
 # Runs a command in a container, as "docker exec" does. usage: execute CONTAINER COMMAND...
 execute() { exec nsenter --target "$(<"$rack/$1/pid")" --mount --uts --net --pid "$0" become "$rack" "$@"; }
@@ -164,10 +165,7 @@ contain() {
   echo "$BASHPID" >"$memory/cgroup.procs"
   mount --make-rprivate /
   chown --reference "$rack/image/var/lib/muster" "$rack/$host/disk"
-  if [[ -e $rack/group-volumes ]]; then
-    chown 0 "$rack/$host/disk"
-    chmod 2770 "$rack/$host/disk"
-  fi
+  chmod --reference "$rack/image/var/lib/muster" "$rack/$host/disk"
   mount --bind "$rack/image" "$root"
   mount --bind "$rack/$host/disk" "$root/var/lib/muster"
   mount --bind "$rack/names" "$root/etc/hosts"
@@ -238,6 +236,8 @@ boot() {
 # command.
 furnish() {
   rm -f etc/systemd/system/*.wants/* etc/machine-id root/.bashrc root/.profile root/.bash_profile
+  # If this machine is a container, that file forbids packages to start and stop services.
+  rm -f usr/sbin/policy-rc.d
   touch etc/machine-id
   echo "$1" >etc/hostname
   printf '127.0.0.1 localhost\n127.0.1.1 %s\n' "$1" >etc/hosts

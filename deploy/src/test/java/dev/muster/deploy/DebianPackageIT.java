@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +56,16 @@ final class DebianPackageIT {
             }
         }
         assertThat(debian.succeeds("dpkg --listfiles muster").lines()).containsAll(recorded);
+    }
+
+    @Test
+    void lintianFindsNoError() throws Exception {
+        Programs.require("lintian");
+        Script.Result result = Script.run(folder, Map.of(), "lintian", "--fail-on", "error", Debian.PACKAGE.toString());
+        assertThat(result.code()).as(result.text()).isZero();
+        assertThat(Path.of("src/main/deb/changelog"))
+                .content()
+                .startsWith("muster (" + System.getProperty("muster.version") + ")");
     }
 
     @Test

@@ -50,6 +50,13 @@ final class DistributionIT {
                 .isEmpty();
     }
 
+    @Test
+    void hasWhatTheManualNamesForContainersAndKubernetes() {
+        assertThat(Stream.of("Dockerfile", "kubernetes/muster.yaml", "kubernetes/chart/templates/_helpers.tpl"))
+                .allSatisfy(file -> assertThat(HOME.resolve(file)).isRegularFile());
+        assertThat(HOME.resolve("bin/pods.sh")).isExecutable();
+    }
+
     private static List<Path> files(Path folder, String suffix) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file -> file.toString().endsWith(suffix)).toList();

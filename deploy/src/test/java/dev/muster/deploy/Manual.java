@@ -14,11 +14,17 @@ final class Manual {
 
     /** Returns the blocks of commands under a heading. */
     static List<String> commands(String heading) throws IOException {
-        String text = Files.readString(Rack.DISTRIBUTION.resolve("OPERATING.md"));
+        return commands("OPERATING.md", heading);
+    }
+
+    /** Returns the blocks of commands under a heading of another page. */
+    static List<String> commands(String page, String heading) throws IOException {
+        String text = Files.readString(Rack.DISTRIBUTION.resolve(page));
         int start = text.indexOf("## " + heading + "\n");
         assertThat(start).as(heading).isNotNegative();
         int end = text.indexOf("\n#", start + 1);
-        return Arrays.stream(text.substring(start, end).split("```sh\n", -1))
+        return Arrays.stream(
+                        text.substring(start, end < 0 ? text.length() : end).split("```sh\n", -1))
                 .skip(1)
                 .map(block -> block.substring(0, block.indexOf("```")))
                 .toList();

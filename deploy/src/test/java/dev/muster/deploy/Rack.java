@@ -110,9 +110,9 @@ final class Rack {
                 Stream.concat(Stream.of(image.toString()), Stream.of(variables)).toArray(String[]::new));
     }
 
-    /** Gives all containers volumes that belong to root and to the group of the image, as Kubernetes does. */
-    void useGroupVolumes() throws IOException, InterruptedException {
-        rack("use_group_volumes");
+    /** Runs all containers as a user that the image does not know, as OpenShift does. */
+    void runAs(int user) throws IOException, InterruptedException {
+        rack("run_as", Integer.toString(user));
     }
 
     /** Replaces the files in the folder /etc/muster of all containers. */
@@ -140,12 +140,12 @@ final class Rack {
         rack("cut_power", name, "TERM");
     }
 
-    /** Gives names to the addresses of all hosts and containers, as Docker and a service of Kubernetes named muster do. */
+    /** Gives names to the addresses of all hosts and containers, as Docker and a service muster in the namespace reg do. */
     void publishNames() throws IOException, InterruptedException {
         rack(
                 "publish",
                 addresses.entrySet().stream()
-                        .map(host -> "%s %s %2$s.muster".formatted(host.getValue(), host.getKey()))
+                        .map(host -> "%s %s %2$s.muster %2$s.muster.reg.svc".formatted(host.getValue(), host.getKey()))
                         .toArray(String[]::new));
     }
 

@@ -71,7 +71,10 @@ public final class Gate {
 
     private void runSteps(Plan plan) {
         boolean whole = options.suites().isEmpty();
-        Process installation = plain.start(List.of(".ci/install", work.toString()));
+        List<String> install = new ArrayList<>(List.of(".ci/install", work.toString()));
+        plan.required().forEach(suite -> install.add(suite.name()));
+        plan.chosen().forEach(suite -> install.add(suite.name()));
+        Process installation = plain.start(install);
         if (whole) {
             step("checks on JDK 25", this::check);
         }

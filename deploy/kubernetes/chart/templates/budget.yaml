@@ -1,0 +1,10 @@
+# Refuses to evict a pod while another one is not ready. Upgrades rely on it.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ include "muster.name" . }}
+  labels: {{- include "muster.labels" . | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "muster.selector" . | nindent 6 }}

@@ -1,0 +1,71 @@
+{{- if and .Values.tls.enabled .Values.tls.certManager.enabled }}
+{{- $name := include "muster.name" . }}
+{{- if not .Values.tls.certManager.issuerRef }}
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: {{ $name }}-root
+  labels: {{- include "muster.labels" . | nindent 4 }}
+spec:
+  selfSigned: {}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ $name }}-authority
+  labels: {{- include "muster.labels" . | nindent 4 }}
+spec:
+  isCA: true
+  commonName: {{ $name }}-authority
+  secretName: {{ $name }}-authority
+  duration: 87600h
+  issuerRef: {name: {{ $name }}-root}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: {{ $name }}
+  labels: {{- include "muster.labels" . | nindent 4 }}
+spec:
+  ca: {secretName: {{ $name }}-authority}
+---
+{{- end }}
+# All nodes share this one. It names those of a later extension, too.
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ $name }}-tls
+  labels: {{- include "muster.labels" . | nindent 4 }}
+spec:
+  secretName: {{ include "muster.nodeSecret" . }}
+  commonName: {{ $name }}
+  dnsNames:
+    {{- range concat (include "muster.serviceNames" . | fromJsonArray) .Values.tls.certManager.dnsNames }}
+    - {{ quote . }}
+    {{- end }}
+    - "*.{{ $name }}.{{ .Release.Namespace }}"
+    - "*.{{ $name }}.{{ .Release.Namespace }}.svc"
+    - "*.{{ $name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}"
+    # Many clients accept a wildcard only before two further labels.
+    {{- range until 9 }}
+    - {{ $name }}-{{ . }}.{{ $name }}
+    {{- end }}
+  uris:
+    {{- range until 9 }}
+    - muster://node/{{ $name }}-{{ . }}
+    {{- end }}
+  usages: [server auth, client auth]
+  issuerRef: {{- include "muster.issuerRef" . | nindent 4 }}
+---
+# Whoever has this one may do everything, see "Access" in OPERATING.md.
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ $name }}-operator
+  labels: {{- include "muster.labels" . | nindent 4 }}
+spec:
+  secretName: {{ include "muster.operatorSecret" . }}
+  commonName: operator
+  usages: [client auth]
+  issuerRef: {{- include "muster.issuerRef" . | nindent 4 }}
+{{- end }}

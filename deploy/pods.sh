@@ -1,0 +1,299 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: Apache-2.0
+# Operates a cluster in Kubernetes with kubectl. See --help and PACKAGES.md.
+set -euo pipefail
+umask 077
+
+usage() {
+  cat <<'END'
+Usage: pods.sh COMMAND [OPTION...]
+Operates a cluster of the chart or the manifests. No command deletes a volume.
+
+  restart [--all]      Replaces the pods with a former image or former settings, or all pods, one at a time. Stops no
+                       node while another one is down.
+  save FILE            Saves a backup on this machine, and verifies it.
+  restore FILE [--yes] Verifies the backup, stops all nodes, and starts a new cluster from it. The former data stay on
+                       each volume, in before-restore. Needs --yes if a pod is ready.
+  recover POD FILE [--up-to-damage]
+                       Makes a backup of the volume of a pod that is not ready, after the loss of the other volumes.
+  rejoin POD           Lets a node with damaged data (exit code 77) join again without them, if a majority serves.
+  release              Starts the nodes that a failed or killed command has left stopped.
+
+  -n, --namespace NAME Default: that of kubectl.
+  --context NAME       Default: that of kubectl.
+  --name NAME          The name of the StatefulSet. Default: muster
+  --wait SECONDS       The longest wait for each step. Default: 300
+
+Exit codes: 0 done, 3 wrong arguments, 4 refused, 5 the cluster is not healthy, 7 the backup is damaged.
+END
+}
+
+readonly invalid=3 refused=4 not_healthy=5 data=/var/lib/muster
+launcher=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/muster
+name=muster patience=300 flag='' kubectl=(kubectl) words=()
+
+say() { echo "pods: $*" >&2; }
+
+# usage: fail CODE MESSAGE...
+fail() {
+  say "${@:2}"
+  exit "$1"
+}
+
+# ---- Kubernetes ------------------------------------------------------------------------------------------------------
+
+kube() { "${kubectl[@]}" "$@"; }
+
+# Prints a field of an object; nothing if there is no such object. usage: field KIND/NAME PATH
+field() { kube get "$1" --ignore-not-found --output "jsonpath={$2}"; }
+
+# Repeats a command until it succeeds. usage: await WHAT COMMAND...
+await() {
+  local end=$((SECONDS + patience)) output
+  until output=$("${@:2}" 2>&1); do
+    ((SECONDS < end)) || fail $not_healthy "waited $patience s for $1${output:+:$'\n'$output}"
+    sleep 1
+  done
+}
+
+# Sets pods to the names of all pods that should exist, the last one first.
+find_pods() {
+  local count
+  count=$(field "statefulset/$name" .spec.replicas)
+  [[ -n $count ]] || fail $invalid "there is no StatefulSet $name (expected: --namespace and --name of the cluster)"
+  ((count > 0)) || fail $refused "the StatefulSet $name has no pods (expected: one replica for each node)"
+  pods=()
+  while ((count-- > 0)); do pods+=("$name-$count"); done
+}
+
+require_current_manifests() {
+  local strategy
+  strategy=$(field "statefulset/$name" .spec.updateStrategy.type)
+  [[ $strategy == OnDelete ]] || fail $refused "the StatefulSet $name has the update strategy $strategy" \
+    "(expected: OnDelete); apply the chart or the manifests of this release first"
+}
+
+require_pod() {
+  [[ " ${pods[*]} " == *" $1 "* ]] || fail $invalid "POD: $1 (expected: one of ${pods[*]})"
+}
+
+# Sets ready to the ready pods and unready to the others. A pod that is being deleted is not ready.
+sort_pods() {
+  local pod states template='{range .items[*]}{.metadata.name}={.metadata.deletionTimestamp}'
+  template+='{.status.conditions[?(@.type=="Ready")].status} {end}'
+  states=$(kube get pods --selector "app.kubernetes.io/name=$name" --output "jsonpath=$template") || return
+  ready='' unready=''
+  for pod in "${pods[@]}"; do
+    if [[ " $states" == *" $pod=True "* ]]; then ready+="$pod "; else unready+="$pod "; fi
+  done
+}
+
+is_ready() { sort_pods && [[ " $ready" == *" $1 "* ]]; }
+
+all_are_ready() { sort_pods && [[ -z $unready ]]; }
+
+# usage: is_replaced POD FORMER_UID
+is_replaced() {
+  local uid
+  uid=$(field "pod/$1" .metadata.uid) && [[ -n $uid && $uid != "$2" ]]
+}
+
+# Stops a pod as soon as the disruption budget permits it, and waits until there is a new one. The API server decides, so
+# that this is also safe during the drain of a host.
+evict() {
+  local uid
+  uid=$(field "pod/$1" .metadata.uid)
+  [[ -z $uid ]] || await "the permission to stop $1, which needs all other pods to be ready" request_eviction "$1" "$uid"
+  await "a new pod $1" is_replaced "$1" "$uid"
+}
+
+# usage: request_eviction POD UID
+request_eviction() {
+  local namespace
+  if is_replaced "$1" "$2"; then return; fi
+  namespace=$(field "statefulset/$name" .metadata.namespace) || return
+  kube create --raw "/api/v1/namespaces/$namespace/pods/$1/eviction" --filename - <<END
+{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "$1"}, "deleteOptions": {"preconditions": {"uid": "$2"}}}
+END
+}
+
+# ---- holding nodes ---------------------------------------------------------------------------------------------------
+
+# A new pod stays in its init container "hold" while the ConfigMap NAME-hold has a key with its name.
+
+hold_manifest() { kube create configmap "$name-hold" "${@/#/--from-literal=}" --dry-run=client --output yaml; }
+
+require_no_hold() {
+  local held
+  held=$(field "configmap/$name-hold" .metadata.name)
+  [[ -z $held ]] || fail $refused "another command holds nodes (expected: no ConfigMap $held); wait for its end," \
+    "repeat an interrupted restore, or run 'pods.sh release'"
+}
+
+# Holds the next pod of this name until this script ends.
+hold_one() {
+  require_no_hold
+  hold_manifest "$1=held" | kube create --filename - >/dev/null
+  trap 'rm -f -- "${draft:-}"; release' EXIT
+}
+
+# usage: in_held POD COMMAND...
+in_held() { kube exec "$1" --container hold -- "${@:2}"; }
+
+await_held() {
+  await "$1 to start without its node; if its volume is lost, delete the claim data-$1 and the pod" \
+    in_held "$1" test -e "/run/hold/$1"
+}
+
+release() {
+  local held pod
+  # shellcheck disable=SC2016 # These are variables of the template.
+  held=$(kube get "configmap/$name-hold" --ignore-not-found \
+    --output 'go-template={{range $pod, $_ := .data}}{{$pod}} {{end}}')
+  kube delete "configmap/$name-hold" --ignore-not-found >/dev/null
+  # A waiting pod would notice that only after a minute.
+  for pod in $held; do
+    if in_held "$pod" true 2>/dev/null; then kube delete "pod/$pod" --wait=false >/dev/null; fi
+  done
+}
+
+# ---- commands --------------------------------------------------------------------------------------------------------
+
+is_observed() {
+  local seen
+  seen=$(field "statefulset/$name" '.metadata.generation} {.status.observedGeneration') && [[ ${seen% *} == "${seen#* }" ]]
+}
+
+restart() {
+  local budget wanted revision pod
+  require_no_hold
+  budget=$(field "poddisruptionbudget/$name" .spec.maxUnavailable)
+  [[ $budget == 1 ]] || fail $refused "there is no PodDisruptionBudget $name with maxUnavailable 1; apply it again"
+  await "the controller of the StatefulSet" is_observed
+  wanted=$(field "statefulset/$name" .status.updateRevision)
+  sort_pods
+  # First the pods that are down, because the change may repair them.
+  for pod in $unready $ready; do
+    revision=$(field "pod/$pod" .metadata.labels.controller-revision-hash)
+    if [[ $revision != "$wanted" || $flag == --all ]]; then replace "$pod"; fi
+  done
+  await "all pods to be ready" all_are_ready
+  say "all ${#pods[@]} pods are ready and up to date"
+}
+
+replace() {
+  say "replacing $1"
+  # Kubernetes learns of a failed node only after some seconds. The nodes know it at once.
+  if [[ " $ready" == *" $1 "* ]]; then
+    await "a healthy cluster before $1 is stopped" kube exec "$1" --container muster -- muster upgrade plan
+  fi
+  evict "$1"
+  await "$1 to be ready; see 'kubectl logs $1'" is_ready "$1"
+}
+
+# Writes the output of a command to a file, if it is a whole backup. "kubectl exec" can lose the end of the output and
+# succeed. usage: download FILE COMMAND...
+download() {
+  draft=$1.$$.new
+  "${@:2}" >"$draft"
+  "$launcher" backup verify "$draft" >/dev/null
+  mv -- "$draft" "$1"
+  say "saved and verified $1"
+}
+
+save() {
+  sort_pods
+  [[ -n $ready ]] || fail $not_healthy "no pod is ready; start the nodes, or see 'pods.sh recover' if volumes are lost"
+  trap 'rm -f -- "${draft:-}"' EXIT
+  download "$1" kube exec "${ready%% *}" --container muster -- muster backup save -
+}
+
+recover() {
+  require_pod "$1"
+  [[ ! -e $2 ]] || fail $invalid "$2 exists already (expected: a new name)"
+  sort_pods
+  [[ -z $ready ]] || fail $refused "${ready%% *} is ready, so the cluster serves; use 'pods.sh save'"
+  hold_one "$1"
+  kube delete "pod/$1" --ignore-not-found --timeout "${patience}s" >/dev/null
+  await_held "$1"
+  download "$2" in_held "$1" muster recover - --data $data ${flag:+"$flag"}
+}
+
+rejoin() {
+  require_pod "$1"
+  sort_pods
+  [[ $unready == "$1 " ]] || fail $refused "not ready: ${unready:-none }(expected: only $1)"
+  hold_one "$1"
+  evict "$1"
+  await_held "$1"
+  in_held "$1" muster members rejoin "$1" --data $data
+  release
+  await "$1 to be ready; see 'kubectl logs $1'" is_ready "$1"
+  say "$1 has joined again"
+}
+
+# The two steps of a restore in a pod, whose argument is the data folder. The first one changes none of the data.
+# shellcheck disable=SC2016
+readonly prepare='cd "$0"; rm -rf restoring; cat >restoring.backup
+muster backup restore restoring.backup --data restoring >/dev/null 2>restoring.log || { cat restoring.log >&2; exit 7; }
+rm restoring.backup restoring.log'
+# shellcheck disable=SC2016
+readonly exchange='cd "$0"; mkdir -p before-restore; former=$(mktemp -d "before-restore/$(date -u +%Y%m%dT%H%M%SZ).XXXXXX")
+for entry in *; do
+  case $entry in before-restore | restoring | lost+found) ;; *) mv "$entry" "$former" ;; esac
+done
+mv restoring/* .; rmdir restoring; sync'
+
+restore() {
+  local pod
+  [[ ! -d $1 ]] || fail $invalid "$1 is a folder (expected: the file of a backup)"
+  "$launcher" backup verify "$1"
+  sort_pods
+  [[ -z $ready || $flag == --yes ]] || fail $refused "${ready%% *} is ready, so the cluster serves; with --yes, it is" \
+    "replaced and loses all changes since the backup"
+  hold_manifest "${pods[@]/%/=held}" | kube apply --filename - >/dev/null
+  trap 'say "the nodes stay stopped; repeat the restore, or start them on their former data with: pods.sh release"' EXIT
+  kube delete pod "${pods[@]}" --ignore-not-found --timeout "${patience}s" >/dev/null
+  for pod in "${pods[@]}"; do await_held "$pod"; done
+  for pod in "${pods[@]}"; do
+    kube exec --stdin "$pod" --container hold -- bash -ec "$prepare" $data <"$1"
+  done
+  trap 'say "the nodes stay stopped, and only some may have the backup; repeat the restore"' EXIT
+  for pod in "${pods[@]}"; do in_held "$pod" bash -ec "$exchange" $data; done
+  release
+  trap - EXIT
+  await "all pods to be ready" all_are_ready
+  say "restored; continue with step 5 of \"Restore\" in OPERATING.md"
+}
+
+# ---- arguments -------------------------------------------------------------------------------------------------------
+
+while (($# > 0)); do
+  case $1 in
+    --help | -h) usage && exit ;;
+    --all | --yes | --up-to-damage) flag+=$1 ;;
+    -n | --namespace | --context | --name | --wait)
+      (($# > 1)) || fail $invalid "$1 (expected: a value after it)"
+      case $1 in
+        --name) name=$2 ;;
+        --wait) patience=$2 ;;
+        *) kubectl+=("$1" "$2") ;;
+      esac
+      shift
+      ;;
+    -*) fail $invalid "$1: unknown option; see 'pods.sh --help'" ;;
+    *) words+=("$1") ;;
+  esac
+  shift
+done
+[[ $patience =~ ^[1-9][0-9]{0,5}$ ]] || fail $invalid "--wait: $patience (expected: a number of seconds)"
+case "${words[0]:-} ${#words[@]}$flag" in
+  'restart 1' | 'restart 1--all' | 'save 2' | 'restore 2' | 'restore 2--yes') ;;
+  'recover 3' | 'recover 3--up-to-damage' | 'rejoin 2' | 'release 1') ;;
+  *) fail $invalid "${words[*]:-no command}${flag:+ $flag} (expected: a command as in 'pods.sh --help')" ;;
+esac
+command -v kubectl >/dev/null || fail $invalid "there is no program kubectl on the path"
+
+find_pods
+if [[ ${words[0]} != save ]]; then require_current_manifests; fi
+"${words[@]}"

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.deploy;
+
+import static dev.muster.deploy.Manifests.keys;
+import static dev.muster.deploy.Manifests.text;
+import static dev.muster.deploy.Manifests.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import dev.muster.deploy.Script.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Helm chart, and the manifests that are rendered from it. */
+@EnabledOnOs(OS.LINUX)
+@Tag("packages")
+final class ChartIT {
+    private static final Path SOURCES = Path.of("kubernetes").toAbsolutePath();
+    private static final String ALL_VALUES =
+            "-f " + Path.of("src/test/resources/all-values.yaml").toAbsolutePath();
+    private static final String POD = "spec/template/spec/";
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void requireHelm() {
+        Programs.require("helm");
+    }
+
+    @Test
+    void passesTheLinter() throws Exception {
+        for (String values : List.of("", ALL_VALUES, "--set tls.enabled=false,backup.enabled=true,replicas=1")) {
+            succeeds("helm lint --strict chart " + values);
+        }
+    }
+
+    @Test
+    void manifestsAreThoseOfTheChart() throws Exception {
+        succeeds("./render.sh " + folder);
+        for (String file : List.of("muster.yaml", "certificates.yaml", "backup.yaml")) {
+            assertThat(Manifests.read(SOURCES.resolve(file)).objects())
+                    .as(file + "; run deploy/kubernetes/render.sh")
+                    .containsExactlyInAnyOrderElementsOf(
+                            Manifests.read(folder.resolve(file)).objects());
+        }
+        assertThat(Manifests.parse(succeeds("cat muster.yaml certificates.yaml backup.yaml"))
+                        .names())
+                .containsExactlyInAnyOrderElementsOf(
+                        render("--set backup.enabled=true").names());
+    }
+
+    @Test
+    void hasTheVersionOfTheProject() throws Exception {
+        String version = System.getProperty("muster.version");
+        assertThat(SOURCES.resolve("chart/Chart.yaml"))
+                .content()
+                .contains("\nversion: " + version + "\n", "\nappVersion: " + version + "\n");
+    }
+
+    @Test
+    void wrongValuesAreRefused() throws Exception {
+        Map<String, String> wrong = Map.of(
+                "replicas=10", "replicas",
+                "replica=3", "replica",
+                "backup.every=daily", "every",
+                "settings.peers=a", "settings.peers: the chart sets this key");
+        for (Map.Entry<String, String> value : wrong.entrySet()) {
+            Result result = shell("helm template muster chart --set " + value.getKey());
+            assertThat(result.code()).as(value.getKey()).isNotZero();
+            assertThat(result.text()).contains(value.getValue());
+        }
+    }
+
+    @Test
+    void openShiftAssignsTheIds() throws Exception {
+        String openShift = "--set backup.enabled=true --api-versions security.openshift.io/v1";
+        for (String set : List.of("StatefulSet/muster", "StatefulSet/muster-backup")) {
+            assertThat(keys(render(openShift).get(set), POD + "securityContext"))
+                    .containsExactlyInAnyOrder("runAsNonRoot", "fsGroupChangePolicy", "seccompProfile");
+            assertThat(keys(render(openShift + " --set openShift=false").get(set), POD + "securityContext"))
+                    .contains("runAsUser", "runAsGroup", "fsGroup");
+        }
+    }
+
+    @Test
+    void otherNamespacesReachReadyNodesUnderCertifiedNames() throws Exception {
+        Manifests chart = render("--set clusterDomain=example.org");
+        assertThat(texts(chart.get("Certificate/muster-tls"), "spec/dnsNames"))
+                .contains("muster.reg", "muster-client.reg.svc", "muster-client.reg.svc.example.org")
+                .contains("muster-0.muster", "*.muster.reg.svc");
+        assertThat(keys(chart.get("Service/muster-client"), "spec"))
+                .doesNotContain("clusterIP", "publishNotReadyAddresses");
+    }
+
+    @Test
+    void secretsOfTheUserNeedNoCertManager() throws Exception {
+        Manifests chart = render("--set tls.certManager.enabled=false,tls.secrets.nodes=mine,backup.enabled=true");
+        assertThat(chart.names()).noneMatch(name -> name.startsWith("Certificate/") || name.startsWith("Issuer/"));
+        assertThat(text(chart.get("StatefulSet/muster"), POD + "volumes/0/projected/sources/1/secret/name"))
+                .isEqualTo("mine");
+    }
+
+    /** The node reports all problems of its settings at once, so the missing name has to be the only one. */
+    @Test
+    void nodeAcceptsTheSettings() throws Exception {
+        JsonObject map = render(ALL_VALUES + " --set tls.enabled=false").get("ConfigMap/registry");
+        Path file = Files.writeString(folder.resolve("muster.yaml"), text(map, "data/muster.yaml"));
+        assertThat(file).content().contains("registry-client.reg.svc", "events.keep-count: 10000000");
+
+        Result result =
+                shell(Rack.DISTRIBUTION.resolve("bin/muster") + " server --data " + folder + " --config " + file);
+
+        assertThat(result.code()).isEqualTo(3);
+        assertThat(result.text()).contains("1 problem:", "node: missing");
+    }
+
+    private Manifests render(String options) throws Exception {
+        return Manifests.parse(succeeds("helm template muster chart --namespace reg " + options));
+    }
+
+    private String succeeds(String command) throws Exception {
+        Result result = shell(command);
+        assertThat(result.code()).as(command + "\n" + result.text()).isZero();
+        return result.text();
+    }
+
+    private Result shell(String command) throws IOException, InterruptedException {
+        return Script.run(SOURCES, Map.of("HOME", folder.toString()), "bash", "-c", command);
+    }
+}

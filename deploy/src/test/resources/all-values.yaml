@@ -1,0 +1,36 @@
+# Each value of the chart that adds something to its objects.
+fullnameOverride: registry
+replicas: 5
+image: {repository: example.org/muster, digest: "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"}
+imagePullSecrets: [{name: example}]
+settings: {dns: on, eureka: "on", events.keep-count: 10000000}
+tls:
+  certManager: {issuerRef: {name: company, kind: ClusterIssuer}, dnsNames: [registry.example.org]}
+  secrets: {nodes: mine, operator: yours, backup: theirs}
+service: {type: NodePort, annotations: {example.org/a: b}}
+persistence: {size: 1Gi, storageClass: fast}
+serviceAccountName: default
+antiAffinity: preferred
+nodeSelector: {disk: ssd}
+tolerations: [{key: registry, operator: Exists}]
+topologySpreadConstraints: [{maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway}]
+priorityClassName: high
+commonLabels: {team: platform}
+podLabels: {tier: registry}
+extraEnv: [{name: MUSTER_LOG_LEVEL, value: debug}]
+podMonitor: {enabled: true, labels: {release: prometheus}}
+backup:
+  enabled: true
+  every: 1h30m
+  then: |
+    cp "$1" /copies
+  persistence: {existingClaim: archive}
+  serviceAccountName: default
+  extraEnv: [{name: TARGET, value: copies}]
+  extraEnvFrom: [{secretRef: {name: store}}]
+  extraVolumes: [{name: copies, emptyDir: {}}]
+  extraVolumeMounts: [{name: copies, mountPath: /copies}]
+  initContainers:
+    - name: tools
+      image: example.org/tools
+      securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
