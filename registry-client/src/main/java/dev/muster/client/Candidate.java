@@ -15,8 +15,8 @@ public interface Candidate {
      * This process does not lead any more: end the work at once. Called before another process can be elected, on a thread of its
      * own, also while {@link #onElected} still runs. The next election begins when both methods have returned.
      *
-     * <p>Also called when {@link #onElected} has thrown, and when the client is closed. The lock is then released when this method
-     * has returned, or after 15 s. Not called after {@link Election#close}.
+     * <p>Also called when {@link #onElected} has thrown, and when the client is closed. The lock is then released when both methods
+     * have returned, or after 15 s. Not called after {@link Election#close}.
      */
     void onLost();
 }

@@ -88,6 +88,9 @@ final class LockCommand implements Callable<Integer> {
             throw new CliException(
                     ExitCode.INVALID, "--at-least: " + Durations.human(atLeast) + " (expected: at most 1h)");
         }
+        if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(LONGEST_KEEPING) > 0) {
+            throw new CliException(ExitCode.INVALID, "--ttl: " + Durations.human(ttl) + " (expected: 1s to 1h)");
+        }
         Starter starter = Starter.of(context.environment(), command, Math.min(typedWords, command.size()));
         LocksCommand.warnAboutNamespace(context);
         return context.callWithClient(client -> {

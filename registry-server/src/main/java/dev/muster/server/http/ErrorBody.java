@@ -100,7 +100,7 @@ final class ErrorBody {
             case REASON_PERMISSION_DENIED -> "ask an operator for a role with this permission";
             case REASON_NOT_FOUND, REASON_SESSION_UNKNOWN ->
                 error.getMessage().startsWith("lock ")
-                        ? "do not repeat the request: this holder does not get the lock back"
+                        ? "do not repeat the request; GET /v1/locks shows who holds the lock now"
                         : "check the name, and the namespace of a service";
             case REASON_LEASE_UNKNOWN -> "grant a new lease and register again";
             case REASON_FENCED -> "stop this process: a newer one has its place";

@@ -10,6 +10,7 @@ import dev.muster.core.lock.LockHold;
 import dev.muster.v1.ListLocksRequest;
 import dev.muster.v1.ListLocksResponse;
 import dev.muster.v1.Lock;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,8 +36,8 @@ final class LockPages {
     }
 
     /** Returns at least the first {@code count} names. A lock has an instance, a hold, or both. */
-    private static TreeSet<String> names(RegistryState state, String after, int count, Predicate<String> visible) {
-        TreeSet<String> names = new TreeSet<>();
+    private static SortedSet<String> names(RegistryState state, String after, int count, Predicate<String> visible) {
+        SortedSet<String> names = new TreeSet<>();
         for (ServiceEntry service : state.catalog().servicesAfter(Locks.NAMESPACE, after)) {
             if (names.size() == count || !service.namespace().equals(Locks.NAMESPACE)) {
                 break;

@@ -285,13 +285,13 @@ final class LockQueue {
             loop.schedule(WatchedLocks.TURN, this::advance);
             write(command, null, onSettled);
         } else {
-            write(command, waiters.first(now), onSettled);
+            write(command, waiters.next(now), onSettled);
         }
     }
 
     /** A waiter leaves a free lock to those who watch it, but only while it has time. */
     private void grantFreeLock(long now) {
-        Waiter first = waiters.first(now);
+        Waiter first = waiters.next(now);
         if (first != null && (!watched.isTurn(name, now) || first.isOverdue(now))) {
             write(null, first, result -> {});
         }

@@ -145,7 +145,8 @@ public final class LockTable implements ReplicaListener {
     private void acquireUnlessReleased(LockQueue queue, LockCall<AcquireLockRequest, AcquireLockResponse> call) {
         String name = ServiceName.lowerCase(call.request().getName());
         if (released.contains(name, Waiter.idOf(call))) {
-            call.fail(Rejection.lockConflict(name, "this contender was released; choose a new one", 0));
+            call.fail(
+                    Rejection.invalid("contender", call.request().getContender(), "a new one; this one was released"));
         } else {
             queue.acquire(call);
         }

@@ -26,7 +26,7 @@ final class Waiters {
         return waiter;
     }
 
-    /** The contender whose turn it is. */
+    /** The contender that has waited longest. */
     @Nullable
     Waiter first(long now) {
         for (Iterator<Waiter> all = waiters.values().iterator(); all.hasNext(); all.remove()) {
@@ -36,6 +36,13 @@ final class Waiters {
             }
         }
         return null;
+    }
+
+    /** The contender whose turn it is, if a call of it waits. One between two calls may never come back, and would block the lock. */
+    @Nullable
+    Waiter next(long now) {
+        Waiter first = first(now);
+        return first == null || first.calls().isEmpty() ? null : first;
     }
 
     @Nullable

@@ -183,7 +183,9 @@ final class HttpApiTest {
         assertThat(object(send(request)).get("handle"))
                 .isNotNull()
                 .isEqualTo(object(send(request)).get("handle"));
-        assertError(send("POST", "/v1/locks/repeated/acquire?ttlMillis=5", ""), 400, "INVALID");
+        assertThat(send("POST", "/v1/locks/repeated/acquire?waitMillis=3600001", "")
+                        .body())
+                .contains("INVALID", "waitMillis: 3600001");
     }
 
     private static int waiters(String lock) {

@@ -120,7 +120,7 @@ final class WaitersTest extends LockFixture {
     }
 
     @Test
-    void placeIsKeptBetweenCallsAndSoIsALockThatArrivesThen() {
+    void placeIsKeptBetweenCalls() {
         AcquireLockResponse ann = hold("ann");
         var first = acquire(request("bob").setWaitMillis(1_000).setKeepPlace(true));
         var cy = acquire("cy");
@@ -132,6 +132,18 @@ final class WaitersTest extends LockFixture {
 
         assertThat(done(acquire("bob")).getValidMillis()).isEqualTo(TTL - TTL / 1_000);
         assertThat(cy).isNotDone();
+    }
+
+    @Test
+    void contenderThatDoesNotComeBackCostsASecondAndNotItsTtl() {
+        AcquireLockResponse ann = hold("ann");
+        refusal(acquire(request("bob").setWaitMillis(0).setKeepPlace(true)));
+        var cy = acquire("cy");
+
+        done(release(ann));
+        pass(1_100);
+
+        assertThat(cy).isCompleted();
     }
 
     @Test

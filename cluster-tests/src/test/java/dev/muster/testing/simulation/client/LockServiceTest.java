@@ -91,7 +91,7 @@ final class LockServiceTest {
         scheduler.runFor(SECOND);
 
         assertThat(jobs(cluster).hasHolder()).isFalse();
-        assertThat(delayed).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("CONFLICT");
+        assertThat(delayed).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("was released");
     }
 
     @Test

@@ -153,16 +153,15 @@ public final class LockElection implements Election {
         /** Completes when {@link Candidate#onLost} has returned, or if it is not called. */
         private final CompletableFuture<Void> told = new CompletableFuture<>();
 
+        /** Completes when neither method of the candidate runs any more, and none will. */
+        private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
         Term(HeldLock lock) {
             this.lock = lock;
         }
 
         void begin() {
             var unused = lock.onLost(this::tellLoss);
-            // The next leader may be waiting for the release of a lock that was taken away.
-            Futures.whenDone(told, (nothing, never) -> {
-                var unusedRelease = release();
-            });
             CompletableFuture<Void> work = CompletableFuture.runAsync(this::lead, threads);
             Futures.whenDone(work, (nothing, failure) -> {
                 if (failure != null) {
@@ -172,10 +171,12 @@ public final class LockElection implements Election {
                     });
                 }
             });
-            Futures.whenDone(
-                    CompletableFuture.allOf(work, told),
-                    (nothing, failure) ->
-                            loop.schedule(failure == null ? Duration.ZERO : PAUSE, LockElection.this::takePart));
+            Futures.whenDone(CompletableFuture.allOf(work, told), (nothing, failure) -> {
+                stopped.complete(null);
+                // The next leader may be waiting for the release of a lock that was taken away.
+                var unusedRelease = release();
+                loop.schedule(failure == null ? Duration.ZERO : PAUSE, LockElection.this::takePart);
+            });
         }
 
         /** Runs on a thread that may start late. The candidate learns nothing of a lock that is lost by then. */
@@ -211,9 +212,9 @@ public final class LockElection implements Election {
             if (!lock.isHeld()) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Void> stopped = told.copy();
-            EventLoop.Timer limit = loop.schedule(request.ttl(), () -> stopped.complete(null));
-            return stopped.thenCompose(nothing -> {
+            CompletableFuture<Void> over = stopped.copy();
+            EventLoop.Timer limit = loop.schedule(request.ttl(), () -> over.complete(null));
+            return over.thenCompose(nothing -> {
                 limit.cancel();
                 return release();
             });

@@ -6,6 +6,7 @@ import static java.util.Map.entry;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import dev.muster.v1.AcquireLockRequest;
 import dev.muster.v1.ChangeAccessRequest;
 import dev.muster.v1.GrantLeaseRequest;
 import dev.muster.v1.LedgerRequest;
@@ -33,6 +34,7 @@ public final class FieldNames {
     private static final Map<String, String> NAMES = names(List.of(
             LookupRequest.getDescriptor(),
             GrantLeaseRequest.getDescriptor(),
+            AcquireLockRequest.getDescriptor(),
             LedgerRequest.getDescriptor(),
             ListEventsRequest.getDescriptor(),
             StatusRequest.getDescriptor(),

@@ -103,6 +103,25 @@ final class LockElectionTest extends LockFixture {
     }
 
     @Test
+    void lockIsNotReleasedWhileTheCandidateStillBeginsItsWork() {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        work = begun::join;
+        workEnded.complete(null);
+        elect();
+        awaitCalls("elected");
+
+        CompletableFuture<Void> closed =
+                CompletableFuture.runAsync(muster.client::close, task -> new Thread(task).start());
+        assertThatTheLossComesBeforeTheRelease();
+        pass(Duration.ofSeconds(2), 1);
+        assertThat(registry.holder()).isPresent();
+
+        begun.complete(null);
+        done(closed);
+        assertThat(registry.holder()).isEmpty();
+    }
+
+    @Test
     void candidateThatThrowsEndsItsWorkBeforeTheLockIsReleased() {
         work = () -> {
             throw new IllegalStateException("half started");
