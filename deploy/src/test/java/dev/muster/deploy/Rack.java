@@ -209,8 +209,10 @@ final class Rack {
 
     /** Runs commands of the manual in the parent of the folder "tls", on a machine that is none of the hosts. */
     Result shell(String commands) throws IOException, InterruptedException {
-        String setup = "cd \"$0\"; PATH=$1:$PATH; ssh() { command ssh $MUSTER_SSH_OPTIONS \"$@\"; }\n"
-                + "scp() { command scp $MUSTER_SSH_OPTIONS \"$@\"; }\n";
+        String setup = """
+                cd "$0"; PATH=$1:$PATH; ssh() { command ssh $MUSTER_SSH_OPTIONS "$@"; }
+                scp() { command scp $MUSTER_SSH_OPTIONS "$@"; }
+                """;
         String path = programs.resolve("bin").toString();
         return run(Stream.of("bash", "-e", "-c", setup + commands, folder.toString(), path));
     }
