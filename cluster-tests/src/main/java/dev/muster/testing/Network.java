@@ -93,7 +93,7 @@ public final class Network implements AutoCloseable {
     }
 
     /**
-     * Simulates the loss of every fifth packet between the nodes. TCP hides the loss: all later data waits for the
+     * Simulates the loss of one in five packets between the nodes. TCP hides the loss: all later data waits for the
      * retransmission, which takes 200 ms, the minimum on Linux.
      */
     public void losePackets() {

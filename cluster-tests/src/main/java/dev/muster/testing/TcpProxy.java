@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -104,7 +105,10 @@ public final class TcpProxy implements AutoCloseable {
         delayEach(1, direction, time);
     }
 
-    /** Delays every nth chunk in this direction, and with it all later data. */
+    /**
+     * Delays one in n chunks in this direction, and with it all later data. They are chosen at random: with a fixed stride, a request
+     * and its reply would be delayed together, or periodic messages never.
+     */
     public void delayEach(int nth, Direction direction, Duration time) {
         rulesOf(direction).delays = new Delays(nth, time);
     }
@@ -219,13 +223,14 @@ public final class TcpProxy implements AutoCloseable {
     /** The faults and the counters of one direction. */
     private static final class Rules {
         static final long NO_RESET = -1;
+        private static final AtomicLong SEEDS = new AtomicLong();
 
         final AtomicLong bytes = new AtomicLong();
         final AtomicLong droppedBytes = new AtomicLong();
         final AtomicLong bytesUntilReset = new AtomicLong(NO_RESET);
         final AtomicInteger resets = new AtomicInteger();
         volatile boolean drop;
-        final AtomicLong chunks = new AtomicLong();
+        final Random random = new Random(SEEDS.incrementAndGet());
         final AtomicLong delayedChunks = new AtomicLong();
         volatile Delays delays = Delays.NONE;
 
@@ -237,7 +242,7 @@ public final class TcpProxy implements AutoCloseable {
 
         void delayChunk() {
             Delays now = delays;
-            if (!now.time.isZero() && chunks.incrementAndGet() % now.nth == 0) {
+            if (!now.time.isZero() && random.nextInt(now.nth) == 0) {
                 delayedChunks.incrementAndGet();
                 LockSupport.parkNanos(now.time.toNanos());
             }

@@ -31,11 +31,14 @@ final class BrokenLinkTest {
 
         cluster.network().raftPort(follower).drop(Direction.REQUESTS);
         awaitReport(cluster, leader, "LINK_DOWN: " + leader + " has not reached " + port);
-        InProcessCli.Result status = InProcessCli.run(Map.of(), "status", "--endpoints", leader.endpoint());
-        assertThat(status.exitCode()).isEqualTo(5);
-        assertThat(status.err())
-                .contains("2 of 3 members serve: the cluster tolerates no further failure")
-                .contains("not healthy: " + leader + " cannot reach " + port);
+        // The follower stops serving by a timer of its own.
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            InProcessCli.Result status = InProcessCli.run(Map.of(), "status", "--endpoints", leader.endpoint());
+            assertThat(status.exitCode()).isEqualTo(5);
+            assertThat(status.err())
+                    .contains("2 of 3 members serve: the cluster tolerates no further failure")
+                    .contains("not healthy: " + leader + " cannot reach " + port);
+        });
 
         cluster.network().heal();
         awaitReport(cluster, leader, "LINK_DOWN is over: " + leader + " reaches " + port + " again");
