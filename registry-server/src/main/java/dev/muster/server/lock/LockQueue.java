@@ -16,7 +16,6 @@ import dev.muster.v1.ReleaseLockResponse;
 import dev.muster.v1.RenewLockRequest;
 import dev.muster.v1.RenewLockResponse;
 import dev.muster.v1.Result;
-import dev.muster.v1.RevokeLockRequest;
 import dev.muster.v1.RevokeLockResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -59,6 +58,7 @@ final class LockQueue {
     private @Nullable Waiter next;
 
     private boolean checkWaits;
+    private int pendingTimers;
 
     /**
      * Creates an empty queue.
@@ -79,7 +79,7 @@ final class LockQueue {
         advance();
         int wait = call.request().getWaitMillis();
         if (wait > 0 && wait < EXACT_WAIT_MILLIS) {
-            loop.schedule(Duration.ofMillis(wait), this::tick);
+            schedule(Duration.ofMillis(wait), this::tick);
         }
     }
 
@@ -91,8 +91,9 @@ final class LockQueue {
         request(call, lock -> release(call, lock));
     }
 
-    void revoke(LockCall<RevokeLockRequest, RevokeLockResponse> call) {
-        request(call, lock -> revoke(call, call.command().setRevokeLock(call.request())));
+    /** The request of the call is the command that takes the lock away. */
+    void revoke(LockCall<Command, RevokeLockResponse> call) {
+        request(call, lock -> takeAway(call));
     }
 
     /** Ends the waits and the hold if their time is over. */
@@ -105,7 +106,7 @@ final class LockQueue {
 
     /** Whether a new queue would be the same as this one. */
     boolean isIdle() {
-        return !writing && waiters.isEmpty() && !timer.hasHold();
+        return !writing && pendingTimers == 0 && waiters.isEmpty() && !timer.hasHold();
     }
 
     int waiterCount() {
@@ -151,6 +152,14 @@ final class LockQueue {
             grantFreeLock(now);
         }
         attend.accept(this, !writing && !waiters.isEmpty() && lock.hold() == null);
+    }
+
+    private void schedule(Duration delay, Runnable task) {
+        pendingTimers++;
+        loop.schedule(delay, () -> {
+            pendingTimers--;
+            task.run();
+        });
     }
 
     private void request(LockCall<?, ?> call, Consumer<LockState> decide) {
@@ -247,14 +256,14 @@ final class LockQueue {
         });
     }
 
-    private void revoke(LockCall<RevokeLockRequest, RevokeLockResponse> call, Command.Builder command) {
-        write(command, null, result -> {
+    private void takeAway(LockCall<Command, RevokeLockResponse> call) {
+        write(call.request().toBuilder().setStamp(call.stamp()), null, result -> {
             if (succeeded(call, result)) {
                 LockState lock = LockState.of(log.state(), name);
                 call.answer()
                         .complete(RevokeLockResponse.newBuilder()
                                 .setHeader(lock.state().header(0))
-                                .setDelayMillis(remainingMillis(lock))
+                                .setDelayMillis(lock.isRevoked() ? remainingMillis(lock) : 0)
                                 .build());
             }
         });
@@ -282,7 +291,7 @@ final class LockQueue {
     private void endHold(Command.Builder command, Consumer<Result> onSettled) {
         long now = loop.nanos();
         if (watched.beginTurn(name, now)) {
-            loop.schedule(WatchedLocks.TURN, this::advance);
+            schedule(WatchedLocks.TURN, this::advance);
             write(command, null, onSettled);
         } else {
             write(command, waiters.next(now), onSettled);

@@ -3,8 +3,10 @@ package dev.muster.server.lock;
 
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
+import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.lock.LockHold;
 import dev.muster.core.name.ServiceName;
+import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ReportWatchedLocksRequest;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.replica.Leadership;
@@ -104,8 +106,13 @@ public final class LockTable implements ReplicaListener {
         return call(request.getName(), request, stamp, this::releaseForGood);
     }
 
-    public CompletableFuture<RevokeLockResponse> revoke(RevokeLockRequest request, Stamp stamp) {
-        return call(request.getName(), request, stamp, LockQueue::revoke);
+    /** With the same {@code requestKey}, a repeated request does not take the lock from a later holder. Empty means no key. */
+    public CompletableFuture<RevokeLockResponse> revoke(RevokeLockRequest request, String requestKey, Stamp stamp) {
+        Command.Builder command = Command.newBuilder().setRevokeLock(request);
+        if (!requestKey.isEmpty()) {
+            command.setDigest(Fingerprint.of(command.build())).setRequestKey(requestKey);
+        }
+        return call(request.getName(), command.build(), stamp, LockQueue::revoke);
     }
 
     /** Lists the locks whose names are {@code visible}. */

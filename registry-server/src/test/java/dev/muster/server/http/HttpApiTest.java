@@ -188,6 +188,32 @@ final class HttpApiTest {
                 .contains("INVALID", "waitMillis: 3600001");
     }
 
+    @Test
+    void differentRequestsWithOneKeyDoNotShareALock() {
+        assertThat(sendWithKey("/v1/locks/shared/acquire?owner=ann", "1").statusCode())
+                .isEqualTo(200);
+
+        assertError(sendWithKey("/v1/locks/shared/acquire?owner=bob", "1"), 409, "CONFLICT");
+    }
+
+    @Test
+    void repeatedRevocationWithItsKeyLeavesTheNextHolderAlone() {
+        send("POST", "/v1/locks/revoked/acquire", "");
+        sendWithKey("/v1/locks/revoked/revoke?now=true", "revocation");
+        JsonObject next = object(send("POST", "/v1/locks/revoked/acquire", ""));
+
+        JsonObject again = object(sendWithKey("/v1/locks/revoked/revoke?now=true", "revocation"));
+
+        assertThat(again.get("delayMillis").getAsInt()).isZero();
+        assertThat(send("POST", "/v1/locks/revoked/renew", "{\"handle\":" + next.get("handle") + "}")
+                        .statusCode())
+                .isEqualTo(200);
+    }
+
+    private static HttpResponse<String> sendWithKey(String path, String key) {
+        return send(request("POST", path, "").header("Idempotency-Key", key).build());
+    }
+
     private static int waiters(String lock) {
         return object(send("GET", "/v1/locks", "")).getAsJsonArray("locks").asList().stream()
                 .map(JsonElement::getAsJsonObject)

@@ -95,7 +95,7 @@ abstract class LockFixture {
 
     RevokeLockResponse revoke(boolean now) {
         return done(run(table.revoke(
-                RevokeLockRequest.newBuilder().setName(JOBS).setNow(now).build(), CALLER)));
+                RevokeLockRequest.newBuilder().setName(JOBS).setNow(now).build(), "", CALLER)));
     }
 
     /** Tries to take the lock as clients of release 0.3.0 do. */

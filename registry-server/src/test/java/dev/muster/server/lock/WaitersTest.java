@@ -257,6 +257,30 @@ final class WaitersTest extends LockFixture {
         assertThat(second.getNext()).isEmpty();
     }
 
+    /** The table would replace an idle queue, and two queues would decide about one lock. */
+    @Test
+    void queueIsNotIdleWhileOneOfItsTimersIsPending() {
+        TermLog log = new TermLog(replica, loop, () -> 0, replica.leadership().term());
+        LockQueue queue = new LockQueue(JOBS, log, new WatchedLocks(), loop, (attentive, wanted) -> {});
+        queue.acquire(new LockCall<>(
+                request("ann").setWaitMillis(500).build(), CALLER, loop.nanos(), new CompletableFuture<>()));
+        loop.run();
+        queue.release(new LockCall<>(
+                ReleaseLockRequest.newBuilder()
+                        .setName(JOBS)
+                        .setContender(contender("ann"))
+                        .build(),
+                CALLER,
+                loop.nanos(),
+                new CompletableFuture<>()));
+
+        pass(499);
+        assertThat(holder()).isEmpty();
+        assertThat(queue.isIdle()).isFalse();
+        pass(1);
+        assertThat(queue.isIdle()).isTrue();
+    }
+
     @Test
     void waitingCallsAreBounded() {
         var request = request("ann").build();

@@ -54,7 +54,7 @@ public final class LockService extends LocksGrpc.LocksImplBase {
 
     @Override
     public void revoke(RevokeLockRequest request, StreamObserver<RevokeLockResponse> observer) {
-        serve(observer, rules -> rules.locks().revoke(request), stamp -> locks.revoke(request, stamp));
+        serve(observer, rules -> rules.locks().revoke(request), stamp -> locks.revoke(request, requestKey(), stamp));
     }
 
     @Override
@@ -75,16 +75,24 @@ public final class LockService extends LocksGrpc.LocksImplBase {
         });
     }
 
-    /** The key of a request identifies its repetitions, as a contender does. */
+    /** A request with the same key and the same fields is a repetition, and so the same contender. */
     private static AcquireLockRequest withDefaults(AcquireLockRequest request) {
         Caller caller = Caller.current();
         AcquireLockRequest.Builder complete = request.toBuilder();
         if (request.getOwner().isEmpty()) {
             complete.setOwner(caller.stamp().getPrincipal());
         }
-        if (request.getContender().isEmpty() && !caller.requestKey().isEmpty()) {
-            complete.setContender("given-by-request-" + Long.toHexString(Fingerprint.of(caller.requestKey())));
+        String key = requestKey();
+        if (request.getContender().isEmpty() && !key.isEmpty()) {
+            long both = Fingerprint.mix(Fingerprint.of(key), Fingerprint.of(complete.build()));
+            complete.setContender("given-by-request-" + Long.toHexString(both));
         }
         return complete.build();
+    }
+
+    private static String requestKey() {
+        String key = Caller.current().requestKey();
+        Validation.requestKey(key);
+        return key;
     }
 }
