@@ -45,7 +45,7 @@ final class Bridges implements AutoCloseable {
             selected.add(new EurekaBridge());
         }
         if (config.bridges().consul()) {
-            selected.add(new ConsulBridge(changes));
+            selected.add(new ConsulBridge(config.bridges().consulDatacenter(), changes));
         }
         this.http = List.copyOf(selected);
         this.xds = config.bridges().xds()

@@ -120,9 +120,16 @@ public record ServerConfig(
     /**
      * Whether the node serves clients of Eureka, programs that read from Consul, DNS, and clients of xDS.
      *
+     * @param consulDatacenter the name of the data center for clients of Consul, by HTTP and DNS; in lower case
      * @param dnsListen the address of the DNS port; empty if it follows from that of the client port
      */
-    public record Bridges(boolean eureka, boolean consul, boolean dns, Optional<HostPort> dnsListen, boolean xds) {}
+    public record Bridges(
+            boolean eureka,
+            boolean consul,
+            String consulDatacenter,
+            boolean dns,
+            Optional<HostPort> dnsListen,
+            boolean xds) {}
 
     /**
      * The conditions for writing a snapshot. One of them is sufficient. All count from the last snapshot.

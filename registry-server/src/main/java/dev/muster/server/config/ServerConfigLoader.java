@@ -74,6 +74,7 @@ public final class ServerConfigLoader {
                 new Bridges(
                         onHttpPort(SettingKeys.EUREKA),
                         onHttpPort(SettingKeys.CONSUL),
+                        settings.get(SettingKeys.CONSUL_DATACENTER),
                         settings.get(SettingKeys.DNS),
                         settings.optional(SettingKeys.DNS_LISTEN),
                         settings.get(SettingKeys.XDS)),

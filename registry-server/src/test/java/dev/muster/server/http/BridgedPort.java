@@ -72,7 +72,7 @@ final class BridgedPort implements AutoCloseable {
                         new NoProbes(),
                         catchUp,
                         new BridgeRoutes(
-                                List.of(new EurekaBridge(), new ConsulBridge(changes)),
+                                List.of(new EurekaBridge(), new ConsulBridge("east", changes)),
                                 new LocalClients(node.server, catchUp))));
     }
 

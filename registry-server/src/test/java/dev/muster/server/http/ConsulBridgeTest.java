@@ -54,8 +54,16 @@ final class ConsulBridgeTest {
                 .doesNotContain("\"o1\"");
         assertThat(port.json("/v1/health/state/any").getAsJsonArray()).hasSize(3);
         assertThat(port.json("/v1/catalog/service/web").toString()).contains("\"ServicePort\":80");
-        assertThat(port.json("/v1/agent/self").toString()).contains("\"Datacenter\":\"dc1\"");
+        assertThat(port.json("/v1/agent/self").toString()).contains("\"Datacenter\":\"east\"");
         assertThat(port.json("/v1/status/leader").getAsString()).isEqualTo("127.0.0.1:1");
+    }
+
+    @Test
+    void aTagCanContainAComma() {
+        port.register("admin/a1", ",\"metadata\":{\"tags\":\"middlewares=zip\\\\,office,v1\"}");
+
+        assertThat(port.json("/v1/health/service/admin").toString())
+                .contains("\"Tags\":[\"middlewares=zip,office\",\"v1\"]");
     }
 
     @ParameterizedTest
@@ -67,7 +75,8 @@ final class ConsulBridgeTest {
         "passing=false, 2",
         "tag=v1&tag=blue, 1",
         "tag=v1&tag=v2, 0",
-        "stale=&cached=&dc=dc1&near=_agent, 2",
+        "tag=Blue, 1",
+        "stale=&cached=&dc=east&near=_agent, 2",
         "ns=other, 0",
     })
     void parametersSelectInstances(String query, int count) {
@@ -153,7 +162,7 @@ final class ConsulBridgeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"filter=Meta.a==b", "node-meta=a:b", "dc=dc2", "peer=p", "index=x", "wait=soon"})
+    @ValueSource(strings = {"filter=Meta.a==b", "node-meta=a:b", "dc=dc1", "peer=p", "index=x", "wait=soon"})
     void whatCannotBeRespectedIsRefused(String query) {
         assertThat(port.status("GET", ORDERS + "?" + query, "")).isEqualTo(400);
     }

@@ -63,12 +63,14 @@ public final class ConsulBridge implements HttpBridge {
 
     private static final int TOO_MANY_REQUESTS = 429;
 
+    private final String datacenter;
     private final Changes changes;
     private final Renderer renderer = new Renderer();
     private final TextCache texts = new TextCache();
 
-    /** {@code changes} hears of each change of the state. */
-    public ConsulBridge(Changes changes) {
+    /** {@code datacenter} is the name that clients see. {@code changes} hears of each change of the state. */
+    public ConsulBridge(String datacenter, Changes changes) {
+        this.datacenter = datacenter;
         this.changes = changes;
     }
 
@@ -148,13 +150,13 @@ public final class ConsulBridge implements HttpBridge {
 
     private CompletableFuture<BridgeResponse> list(
             ConsulLists list, BridgeRequest request, BridgeCaller caller, String name) {
-        ConsulQuery query = ConsulQuery.of(request);
+        ConsulQuery query = ConsulQuery.of(request, datacenter);
         return new BlockingQuery(list, query, name, caller, changes, renderer, texts, System::nanoTime).start();
     }
 
-    private static JsonObject self() {
+    private JsonObject self() {
         JsonObject config = new JsonObject();
-        config.addProperty("Datacenter", ConsulQuery.DATACENTER);
+        config.addProperty("Datacenter", datacenter);
         config.addProperty("NodeName", "muster");
         config.addProperty("Version", VERSION);
         JsonObject self = new JsonObject();

@@ -3,11 +3,11 @@ package dev.muster.bridge.consul;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.muster.bridge.ConsulTags;
 import dev.muster.bridge.Instances;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -16,7 +16,6 @@ import java.util.Map;
  * Immutable.
  */
 final class ConsulInstance {
-    private static final String TAGS = "tags";
     private static final String PASSING = "passing";
     private static final String CRITICAL = "critical";
 
@@ -27,16 +26,15 @@ final class ConsulInstance {
     ConsulInstance(Instance instance) {
         this.instance = instance;
         this.endpoint = Instances.mainEndpoint(instance);
-        this.tags = Arrays.stream(
-                        instance.getMetadataMap().getOrDefault(TAGS, "").split(","))
-                .map(String::trim)
-                .filter(tag -> !tag.isEmpty())
-                .toList();
+        this.tags = ConsulTags.of(instance);
     }
 
-    /** The tags in the metadata entry "tags", separated by commas. */
     List<String> tags() {
         return tags;
+    }
+
+    boolean hasTags(List<String> wanted) {
+        return wanted.stream().allMatch(tag -> ConsulTags.contain(tags, tag));
     }
 
     boolean isPassing() {
@@ -48,12 +46,12 @@ final class ConsulInstance {
     }
 
     /** Returns the entry in a list of a service with its health. */
-    JsonObject entry() {
+    JsonObject entry(String datacenter) {
         JsonObject node = new JsonObject();
         node.addProperty("ID", "");
         node.addProperty("Node", endpoint.getHost());
         node.addProperty("Address", endpoint.getHost());
-        node.addProperty("Datacenter", ConsulQuery.DATACENTER);
+        node.addProperty("Datacenter", datacenter);
         node.add("TaggedAddresses", new JsonObject());
         node.add("Meta", new JsonObject());
 
@@ -76,12 +74,12 @@ final class ConsulInstance {
     }
 
     /** Returns the entry in a list of a service without its health. */
-    JsonObject catalogEntry() {
+    JsonObject catalogEntry(String datacenter) {
         JsonObject entry = new JsonObject();
         entry.addProperty("ID", "");
         entry.addProperty("Node", endpoint.getHost());
         entry.addProperty("Address", endpoint.getHost());
-        entry.addProperty("Datacenter", ConsulQuery.DATACENTER);
+        entry.addProperty("Datacenter", datacenter);
         entry.addProperty("ServiceID", instance.getKey().getId());
         entry.addProperty("ServiceName", instance.getKey().getService());
         entry.addProperty("ServiceAddress", endpoint.getHost());
@@ -112,7 +110,7 @@ final class ConsulInstance {
 
     private JsonObject meta() {
         Map<String, String> metadata = Instances.metadata(instance);
-        metadata.remove(TAGS);
+        metadata.remove(ConsulTags.ENTRY);
         metadata.putIfAbsent("secure", Boolean.toString(endpoint.getProtocol().equals("https")));
         for (Endpoint other : instance.getEndpointsList()) {
             if (!other.equals(endpoint)) {

@@ -46,9 +46,9 @@ enum ConsulLists {
     HEALTH {
         @Override
         String list(View view, ConsulQuery query, String name) {
-            Predicate<ConsulInstance> wanted = instance -> (!query.passing() || instance.isPassing())
-                    && instance.tags().containsAll(query.tags());
-            return select(services(view, query, name), wanted, ConsulInstance::entry);
+            Predicate<ConsulInstance> wanted =
+                    instance -> (!query.passing() || instance.isPassing()) && instance.hasTags(query.tags());
+            return select(services(view, query, name), wanted, instance -> instance.entry(query.datacenter()));
         }
     },
 
@@ -56,8 +56,8 @@ enum ConsulLists {
     INSTANCES {
         @Override
         String list(View view, ConsulQuery query, String name) {
-            Predicate<ConsulInstance> wanted = instance -> instance.tags().containsAll(query.tags());
-            return select(services(view, query, name), wanted, ConsulInstance::catalogEntry);
+            Predicate<ConsulInstance> wanted = instance -> instance.hasTags(query.tags());
+            return select(services(view, query, name), wanted, instance -> instance.catalogEntry(query.datacenter()));
         }
     };
 

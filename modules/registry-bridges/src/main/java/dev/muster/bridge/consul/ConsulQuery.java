@@ -21,10 +21,13 @@ import java.util.Set;
  * @param consistent whether the client prefers an error to the list of a node that is cut off
  */
 record ConsulQuery(
-        String namespace, long index, Duration maxWait, boolean passing, List<String> tags, boolean consistent) {
-    /** The name that Consul gives to a data center that has no other one. */
-    static final String DATACENTER = "dc1";
-
+        String datacenter,
+        String namespace,
+        long index,
+        Duration maxWait,
+        boolean passing,
+        List<String> tags,
+        boolean consistent) {
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
@@ -36,18 +39,21 @@ record ConsulQuery(
         tags = List.copyOf(tags);
     }
 
-    static ConsulQuery of(BridgeRequest request) {
+    /** Reads the parameters. {@code datacenter} is the only one that the client may ask for. */
+    static ConsulQuery of(BridgeRequest request, String datacenter) {
         for (String name : UNSUPPORTED) {
             request.parameter(name).filter(value -> !value.isEmpty()).ifPresent(value -> {
                 throw Rejection.invalid(name, value, "a request without this parameter, which is not supported");
             });
         }
         request.parameter("dc")
-                .filter(name -> !name.isEmpty() && !name.equals(DATACENTER))
+                .filter(name -> !name.isEmpty() && !name.equals(datacenter))
                 .ifPresent(name -> {
-                    throw Rejection.invalid("dc", name, DATACENTER + ", the only data center");
+                    throw Rejection.invalid(
+                            "dc", name, datacenter + ", the only data center; the setting consul.datacenter names it");
                 });
         return new ConsulQuery(
+                datacenter,
                 request.parameter("ns").filter(name -> !name.isEmpty()).orElse(ServiceName.DEFAULT_NAMESPACE),
                 request.parameter("index").map(ConsulQuery::index).orElse(0L),
                 request.parameter("wait").map(ConsulQuery::duration).orElse(DEFAULT_WAIT),
@@ -58,7 +64,7 @@ record ConsulQuery(
 
     /** Returns the same query for a client that knows no answer. Its answer depends on nothing else. */
     ConsulQuery withoutPosition() {
-        return new ConsulQuery(namespace, 0, Duration.ZERO, passing, tags, false);
+        return new ConsulQuery(datacenter, namespace, 0, Duration.ZERO, passing, tags, false);
     }
 
     private static boolean isSet(Optional<String> flag) {

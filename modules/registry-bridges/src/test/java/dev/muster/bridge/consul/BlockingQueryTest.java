@@ -114,7 +114,7 @@ final class BlockingQueryTest {
     }
 
     private CompletableFuture<BridgeResponse> start(BridgeCaller caller, boolean consistent) {
-        ConsulQuery query = new ConsulQuery("default", 1, Duration.ofMinutes(1), false, List.of(), consistent);
+        ConsulQuery query = new ConsulQuery("dc1", "default", 1, Duration.ofMinutes(1), false, List.of(), consistent);
         return new BlockingQuery(
                         ConsulLists.HEALTH,
                         query,

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ConsulListsTest {
     private static final long LAST_DAY = Instant.parse("2049-08-22T12:00:00Z").toEpochMilli();
-    private static final ConsulQuery QUERY = new ConsulQuery("default", 0, Duration.ZERO, false, List.of(), false);
+    private static final ConsulQuery QUERY =
+            new ConsulQuery("dc1", "default", 0, Duration.ZERO, false, List.of(), false);
 
     @ParameterizedTest
     @ValueSource(strings = {"in-the-backup", "after-the-backup"})

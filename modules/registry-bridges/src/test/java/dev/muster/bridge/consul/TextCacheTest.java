@@ -22,7 +22,7 @@ final class TextCacheTest {
     })
     void emptyListsAlsoFillTheCache(int nameChars, int namespaceChars, int tags, int lists) {
         ConsulQuery query = new ConsulQuery(
-                "n".repeat(namespaceChars), 0, Duration.ZERO, false, Collections.nCopies(tags, "t"), false);
+                "dc1", "n".repeat(namespaceChars), 0, Duration.ZERO, false, Collections.nCopies(tags, "t"), false);
         String name = "s".repeat(nameChars);
         for (int i = 0; i < lists; i++) {
             get(query, i + name);

@@ -73,6 +73,11 @@ public final class SettingKeys {
             "programs that read services from Consul on the HTTP port, on or off",
             "off",
             SettingParsers::onOrOff);
+    public static final SettingKey<String> CONSUL_DATACENTER = SettingKey.withDefault(
+            "consul.datacenter",
+            "the name of the data center for clients of Consul, equal on all nodes",
+            "dc1",
+            SettingParsers::datacenter);
     public static final SettingKey<Boolean> DNS =
             SettingKey.withDefault("dns", "the DNS port, on or off", "off", SettingParsers::onOrOff);
     public static final SettingKey<HostPort> DNS_LISTEN = SettingKey.of(
@@ -183,6 +188,7 @@ public final class SettingKeys {
             HTTP_MONITORING,
             EUREKA,
             CONSUL,
+            CONSUL_DATACENTER,
             DNS,
             DNS_LISTEN,
             XDS,

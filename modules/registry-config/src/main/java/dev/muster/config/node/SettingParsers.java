@@ -18,12 +18,19 @@ import java.util.regex.Pattern;
 public final class SettingParsers {
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?");
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._-]{1,253}|[0-9a-fA-F:.]{2,45}");
+    private static final Pattern DATACENTER = Pattern.compile("[A-Za-z0-9_-]{1,63}");
 
     private SettingParsers() {}
 
     /** Validates the name of a node or a cluster. */
     public static String name(String text) {
         return matching(NAME, text, "lower-case letters, digits, '.', '_' and '-', up to 63, for instance n1");
+    }
+
+    /** Parses the name of a data center, which is also a label in DNS. As in Consul, it is used in lower case. */
+    static String datacenter(String text) {
+        return matching(DATACENTER, text, "letters, digits, '_' and '-', up to 63, for instance dc1")
+                .toLowerCase(Locale.ROOT);
     }
 
     static String host(String text) {
