@@ -10,6 +10,7 @@ import dev.muster.server.rpc.TestNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,7 @@ final class ConsulBridgeTest {
                 .hasToString(
                         "{\"ID\":\"o1\",\"Service\":\"orders\",\"Tags\":[\"v1\",\"blue\"],\"Address\":\"10.0.0.9\","
                                 + "\"Port\":80,\"Meta\":{\"secure\":\"false\",\"team\":\"red\",\"weight\":\"100\",\"zone\":\"a\"},"
-                                + "\"Weights\":{\"Passing\":100,\"Warning\":1}}");
+                                + "\"Weights\":{\"Passing\":100,\"Warning\":1},\"EnableTagOverride\":false,\"CreateIndex\":2,\"ModifyIndex\":2}");
         assertThat(port.json("/v1/health/state/critical").toString())
                 .contains("\"_service_maintenance:o2\"", "\"Service Maintenance Mode\"")
                 .doesNotContain("\"o1\"");
@@ -66,12 +67,72 @@ final class ConsulBridgeTest {
                 .contains("\"Tags\":[\"middlewares=zip,office\",\"v1\"]");
     }
 
+    @Test
+    void aTagCanShowTheWeight() {
+        port.register("web/w1", ",\"weight\":7,\"metadata\":{\"tags\":\"server.weight={weight},/{weight}\"}");
+
+        assertThat(port.json("/v1/health/service/web").toString())
+                .contains("\"Tags\":[\"server.weight=7\",\"/{weight}\"]");
+    }
+
+    /** Micronaut resolves the address of each node, and the client of Orbitz requires the tagged ones. */
+    @Test
+    void nodesHaveOnlyIpAddresses() {
+        String named = "{\"endpoints\":[{\"name\":\"http\",\"protocol\":\"http\",\"host\":\"a.invalid\",\"port\":80}]}";
+        assertThat(port.status("PUT", "/v1/services/named/n1", named)).isEqualTo(200);
+        String node = "\"Node\":\"%s\",\"Address\":\"%2$s\",\"Datacenter\":\"east\","
+                + "\"TaggedAddresses\":{\"lan\":\"%2$s\",\"wan\":\"%2$s\"}";
+
+        assertThat(port.json(ORDERS).toString()).contains(node.formatted("10.0.0.9", "10.0.0.9"));
+        for (String path : List.of("health/service/named", "catalog/service/named")) {
+            assertThat(port.json("/v1/" + path).toString())
+                    .contains(node.formatted("a.invalid", "192.0.0.8"), "Address\":\"a.invalid\"");
+        }
+    }
+
+    @Test
+    void theClusterIsOneDataCenterWithTheHostsOfTheInstances() {
+        assertThat(port.json("/v1/catalog/datacenters")).hasToString("[\"east\"]");
+        assertThat(port.json("/v1/status/peers")).hasToString("[\"127.0.0.1:1\"]");
+        assertThat(port.json("/v1/catalog/nodes").getAsJsonArray())
+                .singleElement()
+                .asString()
+                .contains("\"Node\":\"10.0.0.9\"");
+        assertThat(port.json("/v1/health/checks/orders").getAsJsonArray()).hasSize(2);
+    }
+
+    @Test
+    void aChangeOfPermissionsRaisesTheIndex() {
+        port.register("orders/o3", "");
+        port.role("readers", "\"read\"", "orders");
+        port.principal("proxy", "readers");
+        port.restrictAccess();
+        String services = "/v1/catalog/services?token=proxy-token";
+        HttpResponse<String> before = port.send("GET", services, "");
+        assertThat(before.body()).doesNotContain("web");
+
+        String role =
+                "{\"name\":\"readers\",\"rules\":[{\"permissions\":[\"read\"],\"namespace\":\"*\",\"name\":\"*\"}]}";
+        assertThat(port.status(
+                        "POST", "/v1/access", "{\"setRole\":" + role + "}", "Authorization", "Bearer admin-token"))
+                .isEqualTo(200);
+
+        HttpResponse<String> after = port.send("GET", services, "");
+        assertThat(after.body()).contains("web");
+        assertThat(index(after)).isGreaterThan(index(before));
+    }
+
+    private static long index(HttpResponse<String> response) {
+        return response.headers().firstValueAsLong("x-consul-index").orElseThrow();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "'', 2",
         "passing, 1",
         "passing=1, 1",
         "passing=true, 1",
+        "passing=t, 1",
         "passing=false, 2",
         "tag=v1&tag=blue, 1",
         "tag=v1&tag=v2, 0",
@@ -162,7 +223,8 @@ final class ConsulBridgeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"filter=Meta.a==b", "node-meta=a:b", "dc=dc1", "peer=p", "index=x", "wait=soon"})
+    @ValueSource(
+            strings = {"filter=Meta.a==b", "node-meta=a:b", "dc=dc1", "peer=p", "index=x", "wait=soon", "passing=yes"})
     void whatCannotBeRespectedIsRefused(String query) {
         assertThat(port.status("GET", ORDERS + "?" + query, "")).isEqualTo(400);
     }
@@ -173,7 +235,6 @@ final class ConsulBridgeTest {
         "PUT, /v1/agent/service/register",
         "PUT, /v1/session/create",
         "GET, /v1/health/node/a",
-        "GET, /v1/status/peers",
         "POST, /v1/health/service/orders",
     })
     void allOtherCallsAreNotImplemented(String method, String path) {

@@ -29,6 +29,7 @@ final class BlockingQuery {
     private final Changes changes;
     private final Renderer renderer;
     private final TextCache texts;
+    private final AccessRevision accessRevision;
     private final LongSupplier nanos;
     private final CompletableFuture<BridgeResponse> response = new CompletableFuture<>();
     private final long started;
@@ -41,6 +42,7 @@ final class BlockingQuery {
             Changes changes,
             Renderer renderer,
             TextCache texts,
+            AccessRevision accessRevision,
             LongSupplier nanos) {
         this.list = list;
         this.query = query;
@@ -49,6 +51,7 @@ final class BlockingQuery {
         this.changes = changes;
         this.renderer = renderer;
         this.texts = texts;
+        this.accessRevision = accessRevision;
         this.nanos = nanos;
         this.started = nanos.getAsLong();
     }
@@ -76,7 +79,7 @@ final class BlockingQuery {
             if (query.consistent()) {
                 contact.check();
             }
-            long index = list.index(view, query, name);
+            long index = list.index(view, query, name, accessRevision.of(view.state()));
             long left = maxWait(contact).toNanos() - (nanos.getAsLong() - started);
             if (index != query.index() || left <= 0) {
                 ByteString json = texts.get(

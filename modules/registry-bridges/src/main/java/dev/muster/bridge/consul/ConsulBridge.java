@@ -2,8 +2,6 @@
 package dev.muster.bridge.consul;
 
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeRequest;
@@ -13,9 +11,6 @@ import dev.muster.bridge.Contact;
 import dev.muster.bridge.HttpBridge;
 import dev.muster.bridge.Renderer;
 import dev.muster.core.Rejection;
-import dev.muster.v1.ClusterGrpc;
-import dev.muster.v1.Member;
-import dev.muster.v1.MembersRequest;
 import dev.muster.v1.Reason;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -58,8 +53,6 @@ public final class ConsulBridge implements HttpBridge {
             "snapshot",
             "status",
             "txn");
-    /** Some programs read it to find out what the server can do. */
-    private static final String VERSION = "1.22.0";
 
     private static final int TOO_MANY_REQUESTS = 429;
 
@@ -67,6 +60,7 @@ public final class ConsulBridge implements HttpBridge {
     private final Changes changes;
     private final Renderer renderer = new Renderer();
     private final TextCache texts = new TextCache();
+    private final AccessRevision accessRevision = new AccessRevision();
 
     /** {@code datacenter} is the name that clients see. {@code changes} hears of each change of the state. */
     public ConsulBridge(String datacenter, Changes changes) {
@@ -89,10 +83,20 @@ public final class ConsulBridge implements HttpBridge {
         if (request.method().equals("GET")) {
             switch (path) {
                 case "agent/self" -> {
-                    return CompletableFuture.completedFuture(response(self(), caller));
+                    return CompletableFuture.completedFuture(response(ConsulCluster.agent(datacenter), caller));
                 }
                 case "status/leader" -> {
-                    return leader(caller);
+                    return ConsulCluster.leader(caller).thenApply(json -> response(json, caller));
+                }
+                case "status/peers" -> {
+                    return ConsulCluster.peers(caller).thenApply(json -> response(json, caller));
+                }
+                case "catalog/datacenters" -> {
+                    return CompletableFuture.completedFuture(
+                            response(ConsulInstance.array(Set.of(datacenter)), caller));
+                }
+                case "catalog/nodes" -> {
+                    return list(ConsulLists.NODES, request, caller, "");
                 }
                 case "catalog/services" -> {
                     return list(ConsulLists.SERVICES, request, caller, "");
@@ -104,6 +108,9 @@ public final class ConsulBridge implements HttpBridge {
             switch (path.substring(0, Math.max(0, slash))) {
                 case "health/state" -> {
                     return list(ConsulLists.CHECKS, request, caller, name);
+                }
+                case "health/checks" -> {
+                    return list(ConsulLists.SERVICE_CHECKS, request, caller, name);
                 }
                 case "health/service" -> {
                     return list(ConsulLists.HEALTH, request, caller, name);
@@ -151,28 +158,8 @@ public final class ConsulBridge implements HttpBridge {
     private CompletableFuture<BridgeResponse> list(
             ConsulLists list, BridgeRequest request, BridgeCaller caller, String name) {
         ConsulQuery query = ConsulQuery.of(request, datacenter);
-        return new BlockingQuery(list, query, name, caller, changes, renderer, texts, System::nanoTime).start();
-    }
-
-    private JsonObject self() {
-        JsonObject config = new JsonObject();
-        config.addProperty("Datacenter", datacenter);
-        config.addProperty("NodeName", "muster");
-        config.addProperty("Version", VERSION);
-        JsonObject self = new JsonObject();
-        self.add("Config", config);
-        self.add("Member", new JsonObject());
-        return self;
-    }
-
-    private static CompletableFuture<BridgeResponse> leader(BridgeCaller caller) {
-        return caller.call(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
-                .thenApply(members -> members.getMembersList().stream()
-                        .filter(Member::getLeader)
-                        .map(Member::getRaftAddress)
-                        .findFirst()
-                        .orElse(""))
-                .thenApply(address -> response(new JsonPrimitive(address), caller));
+        return new BlockingQuery(list, query, name, caller, changes, renderer, texts, accessRevision, System::nanoTime)
+                .start();
     }
 
     private static BridgeResponse response(JsonElement json, BridgeCaller caller) {

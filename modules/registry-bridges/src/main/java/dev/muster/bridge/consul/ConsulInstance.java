@@ -11,11 +11,11 @@ import dev.muster.v1.Status;
 import java.util.List;
 import java.util.Map;
 
-/**
- * An instance in the forms of Consul. Its node is the host of its endpoint, because this registry does not know machines.
- * Immutable.
- */
+/** An instance in the forms of Consul. Immutable. */
 final class ConsulInstance {
+    /** Stands for the weight in a tag. Traefik reads weights only from tags. */
+    private static final String WEIGHT = "={weight}";
+
     private static final String PASSING = "passing";
     private static final String CRITICAL = "critical";
 
@@ -26,7 +26,13 @@ final class ConsulInstance {
     ConsulInstance(Instance instance) {
         this.instance = instance;
         this.endpoint = Instances.mainEndpoint(instance);
-        this.tags = ConsulTags.of(instance);
+        this.tags = ConsulTags.of(instance).stream()
+                .map(tag -> tag.replace(WEIGHT, "=" + instance.getWeight()))
+                .toList();
+    }
+
+    ConsulNode node() {
+        return new ConsulNode(endpoint.getHost());
     }
 
     List<String> tags() {
@@ -47,14 +53,6 @@ final class ConsulInstance {
 
     /** Returns the entry in a list of a service with its health. */
     JsonObject entry(String datacenter) {
-        JsonObject node = new JsonObject();
-        node.addProperty("ID", "");
-        node.addProperty("Node", endpoint.getHost());
-        node.addProperty("Address", endpoint.getHost());
-        node.addProperty("Datacenter", datacenter);
-        node.add("TaggedAddresses", new JsonObject());
-        node.add("Meta", new JsonObject());
-
         JsonObject service = new JsonObject();
         service.addProperty("ID", instance.getKey().getId());
         service.addProperty("Service", instance.getKey().getService());
@@ -63,11 +61,13 @@ final class ConsulInstance {
         service.addProperty("Port", endpoint.getPort());
         service.add("Meta", meta());
         service.add("Weights", weights());
+        service.addProperty("EnableTagOverride", false);
+        addIndexes(service);
 
         JsonArray checks = new JsonArray();
         checks.add(check());
         JsonObject entry = new JsonObject();
-        entry.add("Node", node);
+        entry.add("Node", node().json(datacenter));
         entry.add("Service", service);
         entry.add("Checks", checks);
         return entry;
@@ -75,11 +75,8 @@ final class ConsulInstance {
 
     /** Returns the entry in a list of a service without its health. */
     JsonObject catalogEntry(String datacenter) {
-        JsonObject entry = new JsonObject();
-        entry.addProperty("ID", "");
-        entry.addProperty("Node", endpoint.getHost());
-        entry.addProperty("Address", endpoint.getHost());
-        entry.addProperty("Datacenter", datacenter);
+        JsonObject entry = node().json(datacenter);
+        entry.add("NodeMeta", entry.remove("Meta"));
         entry.addProperty("ServiceID", instance.getKey().getId());
         entry.addProperty("ServiceName", instance.getKey().getService());
         entry.addProperty("ServiceAddress", endpoint.getHost());
@@ -87,6 +84,8 @@ final class ConsulInstance {
         entry.add("ServiceTags", array(tags));
         entry.add("ServiceMeta", meta());
         entry.add("ServiceWeights", weights());
+        entry.addProperty("ServiceEnableTagOverride", false);
+        addIndexes(entry);
         return entry;
     }
 
@@ -105,7 +104,13 @@ final class ConsulInstance {
         check.addProperty("ServiceID", id);
         check.addProperty("ServiceName", instance.getKey().getService());
         check.add("ServiceTags", array(tags));
+        addIndexes(check);
         return check;
+    }
+
+    private void addIndexes(JsonObject json) {
+        json.addProperty("CreateIndex", instance.getCreateRevision());
+        json.addProperty("ModifyIndex", instance.getModifyRevision());
     }
 
     private JsonObject meta() {

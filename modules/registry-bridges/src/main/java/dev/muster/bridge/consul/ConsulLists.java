@@ -9,11 +9,13 @@ import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The lists that clients can wait for. Each has an index, which rises when the list changes. Stateless. */
@@ -33,12 +35,34 @@ enum ConsulLists {
         }
     },
 
+    /** The hosts of all instances. */
+    NODES {
+        @Override
+        String list(View view, ConsulQuery query, String name) {
+            Set<ConsulNode> nodes = new TreeSet<>(Comparator.comparing(ConsulNode::host));
+            for (ServiceEntry service : bounded(view.services(query.namespace()))) {
+                service.unordered().forEach(instance -> nodes.add(read(instance).node()));
+            }
+            return nodes.stream()
+                    .map(node -> node.json(query.datacenter()).toString())
+                    .collect(Collectors.joining(",", "[", "]"));
+        }
+    },
+
     /** The checks of all services with the state that is named, or with any. */
     CHECKS {
         @Override
         String list(View view, ConsulQuery query, String name) {
             Predicate<ConsulInstance> wanted = instance -> name.equals("any") || name.equals(instance.status());
             return select(view.services(query.namespace()), wanted, ConsulInstance::check);
+        }
+    },
+
+    /** The checks of a service. */
+    SERVICE_CHECKS {
+        @Override
+        String list(View view, ConsulQuery query, String name) {
+            return select(services(view, query, name), instance -> true, ConsulInstance::check);
         }
     },
 
@@ -75,11 +99,11 @@ enum ConsulLists {
     /** Returns the list as JSON. {@code name} is the last part of the path. */
     abstract String list(View view, ConsulQuery query, String name);
 
-    /** Returns the index of the list. */
-    long index(View view, ConsulQuery query, String name) {
+    /** Returns the index of the list. The access rules, which select what it contains, are the same since {@code accessRevision}. */
+    long index(View view, ConsulQuery query, String name, long accessRevision) {
         long newest = switch (this) {
-            case SERVICES, CHECKS -> view.revision(query.namespace());
-            case HEALTH, INSTANCES -> {
+            case SERVICES, NODES, CHECKS -> view.revision(query.namespace());
+            case SERVICE_CHECKS, HEALTH, INSTANCES -> {
                 ServiceEntry service = view.service(ServiceName.of(query.namespace(), name));
                 yield service == null ? 0 : service.revision();
             }
@@ -87,7 +111,7 @@ enum ConsulLists {
         RegistryState state = view.state();
         // An earlier restore of the same day may have had a service that this epoch does not know.
         long revision = newest == 0 && EpochPosition.of(state).isFromClock() ? state.compactedRevision() : newest;
-        return Math.max(LOWEST_INDEX, (state.epochOrdinal() - 1) * EPOCH_STEP + revision);
+        return Math.max(LOWEST_INDEX, (state.epochOrdinal() - 1) * EPOCH_STEP + Math.max(revision, accessRevision));
     }
 
     private static List<ServiceEntry> services(View view, ConsulQuery query, String name) {
@@ -95,13 +119,17 @@ enum ConsulLists {
         return service == null ? List.of() : List.of(service);
     }
 
-    private static String select(
-            List<ServiceEntry> services, Predicate<ConsulInstance> wanted, Function<ConsulInstance, JsonObject> form) {
+    private static List<ServiceEntry> bounded(List<ServiceEntry> services) {
         if (services.stream().mapToInt(ServiceEntry::size).sum() > MAX_INSTANCES) {
             throw Rejection.limit("instances in a list for clients of Consul", MAX_INSTANCES);
         }
+        return services;
+    }
+
+    private static String select(
+            List<ServiceEntry> services, Predicate<ConsulInstance> wanted, Function<ConsulInstance, JsonObject> form) {
         StringBuilder list = new StringBuilder("[");
-        for (ServiceEntry service : services) {
+        for (ServiceEntry service : bounded(services)) {
             for (InstanceRecord record : service.instances()) {
                 ConsulInstance instance = read(record);
                 if (wanted.test(instance)) {

@@ -7,7 +7,7 @@ import dev.muster.core.Rejection;
 import dev.muster.core.name.ServiceName;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -57,7 +57,7 @@ record ConsulQuery(
                 request.parameter("ns").filter(name -> !name.isEmpty()).orElse(ServiceName.DEFAULT_NAMESPACE),
                 request.parameter("index").map(ConsulQuery::index).orElse(0L),
                 request.parameter("wait").map(ConsulQuery::duration).orElse(DEFAULT_WAIT),
-                isSet(request.parameter("passing")),
+                request.parameter("passing").map(ConsulQuery::passing).orElse(false),
                 request.parameters().getOrDefault("tag", List.of()),
                 request.parameter("consistent").isPresent());
     }
@@ -67,9 +67,13 @@ record ConsulQuery(
         return new ConsulQuery(datacenter, namespace, 0, Duration.ZERO, passing, tags, false);
     }
 
-    private static boolean isSet(Optional<String> flag) {
-        return flag.filter(value -> value.isEmpty() || value.equals("1") || value.equalsIgnoreCase("true"))
-                .isPresent();
+    /** Parses a flag with the words of Go. Without a value it is set. */
+    private static boolean passing(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "", "1", "t", "true" -> true;
+            case "0", "f", "false" -> false;
+            default -> throw Rejection.invalid("passing", text, "true or false");
+        };
     }
 
     private static long index(String text) {

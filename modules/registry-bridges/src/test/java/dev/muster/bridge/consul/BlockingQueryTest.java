@@ -123,6 +123,7 @@ final class BlockingQueryTest {
                         changes,
                         new Renderer(),
                         new TextCache(),
+                        new AccessRevision(),
                         nanos::get)
                 .start();
     }

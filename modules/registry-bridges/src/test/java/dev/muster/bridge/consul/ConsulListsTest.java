@@ -38,7 +38,7 @@ final class ConsulListsTest {
     }
 
     private static long index(RegistryState state, String service) {
-        return ConsulLists.HEALTH.index(new View(state, ""), QUERY, service);
+        return ConsulLists.HEALTH.index(new View(state, ""), QUERY, service, new AccessRevision().of(state));
     }
 
     private static RegistryState begin(RegistryState state, String clusterId, long timeMillis) {

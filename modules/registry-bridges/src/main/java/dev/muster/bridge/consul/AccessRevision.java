@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul;
+
+import dev.muster.core.RegistryState;
+import dev.muster.core.access.AccessControl;
+import dev.muster.core.event.EventRecord;
+import dev.muster.core.event.EventRing;
+import dev.muster.v1.EventType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a revision since which the access rules have been the same. It is equal on all nodes, and rises with each change of the
+ * rules. Only the recent events of a state tell it, so the last search is kept. Confined to the thread of the renderer.
+ */
+final class AccessRevision {
+    private AccessControl searchedRules = AccessControl.empty();
+    private long searchedEpoch;
+    private @Nullable EventRecord lastChange;
+
+    /** Returns the revision; 0 if the rules are those of a new cluster. */
+    long of(RegistryState state) {
+        EventRing events = state.events();
+        if (!state.access().equals(searchedRules) || state.epochId() != searchedEpoch) {
+            searchedRules = state.access();
+            searchedEpoch = state.epochId();
+            lastChange = lastChange(events);
+        }
+        if (lastChange != null && lastChange.sequence() >= events.firstSequence()) {
+            return lastChange.toEvent().getRevision();
+        }
+        if (state.access().isEmpty() || events.firstSequence() == 1) {
+            return 0;
+        }
+        // The change is older than all events, so each of them will do. This one stays as long as possible.
+        long sequence = events.lastSequence() / events.size() * events.size();
+        return events.from(sequence).iterator().next().toEvent().getRevision();
+    }
+
+    /** A restore counts as a change, because the events before it have the revisions of another epoch. */
+    private static @Nullable EventRecord lastChange(EventRing events) {
+        EventRecord last = null;
+        for (EventRecord event : events.from(events.firstSequence())) {
+            if (event.hasType(EventType.EVENT_TYPE_ACCESS_CHANGED) || event.hasType(EventType.EVENT_TYPE_RESTORED)) {
+                last = event;
+            }
+        }
+        return last;
+    }
+}
