@@ -11,11 +11,13 @@ import dev.muster.bridge.xds.v3.Locality;
 import dev.muster.bridge.xds.v3.LocalityLbEndpoints;
 import dev.muster.bridge.xds.v3.SocketAddress;
 import dev.muster.bridge.xds.v3.Weight;
+import dev.muster.core.Limits;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -23,9 +25,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the assignment of a service: the addresses of the instances that take requests, grouped by zone. Clients reject an assignment
- * in which two endpoints have the same address, or one has a host name in place of an address; such instances are left out. Confined to
- * one thread.
+ * Creates the assignment of a service: the addresses of the instances that take requests, grouped by locality. Clients reject an
+ * assignment in which two endpoints have the same address, or one has a host name in place of an address; such instances are left out.
+ * Confined to one thread.
  */
 final class Assignment {
     /** An assignment of this size has 2 MB, and clients accept 4 MB. The sum of all weights is below 2^31, as clients in Java need. */
@@ -33,19 +35,23 @@ final class Assignment {
 
     private static final String GRPC = "grpc";
 
-    private final Map<String, LocalityLbEndpoints.Builder> zones = new TreeMap<>();
+    private final ClientKind client;
+    private final Map<Locality, LocalityLbEndpoints.Builder> localities =
+            new TreeMap<>(Comparator.comparing(Locality::getZone).thenComparing(Locality::getSubZone));
     private final Set<InetSocketAddress> addresses = new HashSet<>();
 
-    private Assignment() {}
+    private Assignment(ClientKind client) {
+        this.client = client;
+    }
 
     /** Returns the encoded assignment without its name, which clients write in different ways. It is empty without instances. */
-    static ByteString endpoints(@Nullable ServiceEntry service) {
-        Assignment assignment = new Assignment();
+    static ByteString endpoints(@Nullable ServiceEntry service, ClientKind client) {
+        Assignment assignment = new Assignment(client);
         if (service != null) {
             assignment.addInstances(service);
         }
         ClusterLoadAssignment.Builder encoded = ClusterLoadAssignment.newBuilder();
-        assignment.zones.values().forEach(encoded::addEndpoints);
+        assignment.localities.values().forEach(encoded::addEndpoints);
         return encoded.build().toByteString();
     }
 
@@ -75,13 +81,11 @@ final class Assignment {
         if (InetAddresses.isInetAddress(endpoint.getHost())
                 && addresses.add(
                         new InetSocketAddress(InetAddresses.forString(endpoint.getHost()), endpoint.getPort()))) {
-            LocalityLbEndpoints.Builder zone = zones.computeIfAbsent(
-                    instance.getZone(),
-                    name -> LocalityLbEndpoints.newBuilder()
-                            .setLocality(Locality.newBuilder().setZone(name)));
-            zone.getLoadBalancingWeightBuilder()
-                    .setValue(zone.getLoadBalancingWeight().getValue() + instance.getWeight());
-            zone.addLbEndpoints(LbEndpoint.newBuilder()
+            LocalityLbEndpoints.Builder group = localities.computeIfAbsent(
+                    locality(instance), name -> LocalityLbEndpoints.newBuilder().setLocality(name));
+            group.getLoadBalancingWeightBuilder()
+                    .setValue(group.getLoadBalancingWeight().getValue() + instance.getWeight());
+            group.addLbEndpoints(LbEndpoint.newBuilder()
                     .setEndpoint(dev.muster.bridge.xds.v3.Endpoint.newBuilder()
                             .setAddress(Address.newBuilder()
                                     .setSocketAddress(SocketAddress.newBuilder()
@@ -89,6 +93,18 @@ final class Assignment {
                                             .setPortValue(endpoint.getPort()))))
                     .setLoadBalancingWeight(Weight.newBuilder().setValue(instance.getWeight())));
         }
+    }
+
+    /**
+     * gRPC calls all endpoints of a locality equally often (gRFC A27), so each weight of a zone is a locality. It depends on no other
+     * instance, because gRPC connects again to an endpoint that moves to another locality.
+     */
+    private Locality locality(Instance instance) {
+        Locality.Builder locality = Locality.newBuilder().setZone(instance.getZone());
+        if (client == ClientKind.GRPC && instance.getWeight() != Limits.DEFAULT_WEIGHT) {
+            locality.setSubZone("weight-" + instance.getWeight());
+        }
+        return locality.build();
     }
 
     /** Returns the first endpoint for gRPC, or else the one that all clients get which expect only one. */

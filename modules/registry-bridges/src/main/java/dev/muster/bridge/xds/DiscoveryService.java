@@ -158,9 +158,9 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
     private void take(DiscoveryStream stream, DiscoveryRequest request) {
         names -= stream.names();
         bytes -= stream.bytes();
-        boolean hasFurtherNames;
+        boolean needsResponse;
         try {
-            hasFurtherNames = stream.take(request);
+            needsResponse = stream.take(request);
         } finally {
             names += stream.names();
             bytes += stream.bytes();
@@ -174,7 +174,7 @@ public final class DiscoveryService extends AggregatedDiscoveryServiceImplBase i
                     "memory for the names that all xDS clients of this node follow: " + maxBytes
                             + " bytes is reached; use another node, or give this one a larger heap");
         }
-        if (hasFurtherNames) {
+        if (needsResponse) {
             // So that the client sees what it has registered before.
             advance();
             stream.update();

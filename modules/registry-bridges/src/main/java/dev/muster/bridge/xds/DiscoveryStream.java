@@ -35,6 +35,7 @@ final class DiscoveryStream {
     private final Resources resources;
     private final Map<ResourceType, Subscription> subscriptions = new EnumMap<>(ResourceType.class);
     private String namespace = "";
+    private ClientKind kind = ClientKind.GRPC;
     private long responses;
     private boolean hasRejected;
 
@@ -68,6 +69,7 @@ final class DiscoveryStream {
         if (request.hasNode()) {
             checkLength("node.cluster", request.getNode().getCluster(), Limits.MAX_NAME_CHARS);
             namespace = request.getNode().getCluster();
+            kind = ClientKind.of(request.getNode());
         }
         if (request.hasErrorDetail() && !hasRejected) {
             hasRejected = true;
@@ -85,8 +87,7 @@ final class DiscoveryStream {
         request.getResourceNamesList().forEach(name -> checkLength("resource_names", name, Resources.MAX_NAME_BYTES));
         checkNotOlder(request.getVersionInfo());
         Subscription subscription = subscriptions.computeIfAbsent(type, Subscription::new);
-        if (!subscription.isCurrent(request.getResponseNonce())
-                || !subscription.follow(request.getResourceNamesList())) {
+        if (!subscription.follow(request, kind)) {
             return false;
         }
         // Counts as a request of the client.
@@ -143,7 +144,7 @@ final class DiscoveryStream {
     }
 
     private boolean respond(ResourceType type, Subscription subscription, View view) {
-        List<ByteString> next = subscription.next(name -> resources.endpoints(namespace, name, view));
+        List<ByteString> next = subscription.next(name -> resources.endpoints(namespace, name, kind, view));
         if (next == null) {
             return false;
         }

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints of all followed services as of one state of the registry. All clients that follow a service share them, by whatever name
- * they ask. They are encoded again only when the service has changed. Confined to one thread.
+ * The endpoints of all followed services as of one state of the registry. All clients of one kind that follow a service share them, by
+ * whatever name they ask. They are encoded again only when the service has changed. Confined to one thread.
  */
 final class Resources {
     /** Names that end like this begin with a service and its namespace, as in DNS: {@code orders.test.ns.muster}. */
@@ -22,9 +22,11 @@ final class Resources {
     /** The length of such a name with the longest service and the longest namespace. */
     static final int MAX_NAME_BYTES = 2 * Limits.MAX_NAME_CHARS + 1 + OTHER_NAMESPACE.length();
 
-    private final Map<ServiceName, Shared> assignments = new HashMap<>();
+    private final Map<Key, Shared> assignments = new HashMap<>();
     private RegistryState state = RegistryState.empty();
     private int round;
+
+    private record Key(ServiceName service, ClientKind client) {}
 
     /** The endpoints of a service at this revision. */
     private static final class Shared {
@@ -34,12 +36,12 @@ final class Resources {
         private final ByteString endpoints;
         private int usedInRound;
 
-        Shared(ServiceName service, RegistryState state) {
+        Shared(ServiceName service, ClientKind client, RegistryState state) {
             ServiceEntry entry = state.catalog().service(service);
             this.service = service;
             this.epoch = state.epochId();
             this.revision = revision(entry);
-            this.endpoints = Assignment.endpoints(entry);
+            this.endpoints = Assignment.endpoints(entry, client);
         }
 
         boolean isCurrent(RegistryState state) {
@@ -70,21 +72,22 @@ final class Resources {
      * @param namespace the namespace of names without one
      * @param view decides whether the client may read the service; otherwise, it has no instances
      */
-    ByteString endpoints(String namespace, String name, View view) {
+    ByteString endpoints(String namespace, String name, ClientKind client, View view) {
         ServiceName service = service(namespace, name);
         if (!view.includes(service)) {
             return ByteString.EMPTY;
         }
-        Shared known = assignments.get(service);
+        Key key = new Key(service, client);
+        Shared known = assignments.get(key);
         if (known == null || !known.isCurrent(state)) {
-            known = new Shared(service, state);
-            assignments.put(service, known);
+            known = new Shared(service, client, state);
+            assignments.put(key, known);
         }
         known.usedInRound = round;
         return known.endpoints;
     }
 
-    /** The number of services whose endpoints are kept. */
+    /** The number of assignments that are kept. */
     int size() {
         return assignments.size();
     }

@@ -3,12 +3,13 @@ package dev.muster.bridge.xds;
 
 import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
+import dev.muster.bridge.xds.v3.DiscoveryRequest;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * The names of one {@link ResourceType} that a client follows, and what it has received for each. Confined to one thread.
  *
  * <p>A response with listeners or clusters has to contain all names, because a missing one counts as removed. These depend on the name
- * only, so they are sent when names are added. A response with assignments contains those that have changed.
+ * only, so they are sent when names are added. A response with assignments contains those that have changed. A client that repeats a
+ * request gets everything again.
  */
 final class Subscription {
     /** Clients accept messages of 4 MB. */
@@ -34,6 +36,8 @@ final class Subscription {
     private final Map<String, ByteString> received = new LinkedHashMap<>();
     /** Identifies the last response. A client repeats it in the requests that it sends afterwards. */
     private String nonce = "";
+    /** The nonce in the last request; null before the first one. */
+    private @Nullable String acknowledged;
 
     private long bytes;
 
@@ -59,17 +63,39 @@ final class Subscription {
     }
 
     /**
-     * Replaces the names, and returns whether the client needs a response: if there are further names, and if it begins without any. A
-     * name that returns after it was missing counts as a further one.
+     * Follows the names of a request, and returns whether the client needs a response: if it lacks a resource, and if it begins without
+     * any names. A request that is not current adds no names. It does remove names, because the client has forgotten their resources.
      */
-    boolean follow(Collection<String> names) {
-        received.keySet().retainAll(new HashSet<>(names));
-        int before = received.size();
-        names.forEach(name -> received.putIfAbsent(name, NOTHING));
+    boolean follow(DiscoveryRequest request, ClientKind client) {
+        Set<String> names = new LinkedHashSet<>(request.getResourceNamesList());
+        if (asksAgain(request, names, client)) {
+            received.replaceAll((name, resource) -> NOTHING);
+        }
+        acknowledged = request.getResponseNonce();
+        received.keySet().retainAll(names);
+        boolean isCurrent = isCurrent(request.getResponseNonce());
+        if (isCurrent) {
+            names.forEach(name -> received.putIfAbsent(name, NOTHING));
+        }
         bytes = received.keySet().stream()
                 .mapToLong(name -> NAME_BYTES + (long) COPIES_OF_NAME * Utf8.encodedLength(name))
                 .sum();
-        return received.size() > before || (names.isEmpty() && nonce.isEmpty());
+        return isCurrent && isUnanswered();
+    }
+
+    /**
+     * The first request with a nonce acknowledges a response. A further one with the same names can only mean that the client waits for
+     * their resources, as Envoy does after a cluster has changed. Envoy may add or remove other clusters in the same request.
+     */
+    private boolean asksAgain(DiscoveryRequest request, Set<String> names, ClientKind client) {
+        return request.getResponseNonce().equals(acknowledged)
+                && !request.hasErrorDetail()
+                && (client == ClientKind.ENVOY || names.equals(received.keySet()));
+    }
+
+    /** A client that begins without names asks for everything there is. It waits for an answer, although that is empty. */
+    private boolean isUnanswered() {
+        return received.isEmpty() ? nonce.isEmpty() : received.containsValue(NOTHING);
     }
 
     /**
@@ -92,10 +118,7 @@ final class Subscription {
     }
 
     private @Nullable List<ByteString> all(Function<String, ByteString> resources) {
-        // A client that begins without names asks for everything there is. It waits for an answer, although that is
-        // empty.
-        boolean unanswered = received.isEmpty() ? nonce.isEmpty() : received.containsValue(NOTHING);
-        if (!unanswered) {
+        if (!isUnanswered()) {
             return null;
         }
         List<ByteString> all = new ArrayList<>(received.size());

@@ -4,6 +4,8 @@ package dev.muster.bridge.xds;
 import static dev.muster.bridge.States.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.Contact;
 import dev.muster.bridge.States;
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class DiscoveryServiceTest {
@@ -135,20 +139,126 @@ final class DiscoveryServiceTest {
     }
 
     @Test
-    void requestsThatPrecedeTheLastResponseHaveNoEffect() throws InterruptedException {
+    void requestsThatPrecedeTheLastResponseGetNoAnswer() throws InterruptedException {
         DiscoveryClient client = new DiscoveryClient(channel);
         client.send(ResourceType.ASSIGNMENT, "", "a");
         String first = client.next().getNonce();
         client.send(ResourceType.ASSIGNMENT, first, "a", "b");
         String second = client.next().getNonce();
 
-        client.send(ResourceType.ASSIGNMENT, first, "a");
-        client.send(ResourceType.ASSIGNMENT, second, "a", "b", "c");
+        client.send(ResourceType.ASSIGNMENT, first, "a", "b", "c");
+        client.send(ResourceType.ASSIGNMENT, second, "a", "b", "d");
 
-        // With the stale request, "b" would be a further name.
-        assertThat(client.nextAssignments())
-                .extracting(ClusterLoadAssignment::getClusterName)
-                .containsExactly("c");
+        assertThat(namesOfNext(client)).containsExactly("d");
+    }
+
+    /** The client has forgotten the resource, whether or not its request was current. */
+    @ParameterizedTest
+    @EnumSource
+    void nameThatReturnsIsSentAgain(ResourceType type) throws InterruptedException {
+        DiscoveryClient client = new DiscoveryClient(channel);
+        client.send(type, "", "a");
+        String first = client.next().getNonce();
+        client.send(type, first, "a", "b");
+        String second = client.next().getNonce();
+
+        client.send(type, first, "b");
+        client.send(type, second, "a", "b");
+
+        assertThat(client.next().getResourcesCount()).isEqualTo(type == ResourceType.ASSIGNMENT ? 1 : 2);
+    }
+
+    /** Envoy does not use a changed cluster before it has received the assignment again. */
+    @Test
+    void requestThatIsRepeatedAfterTheAcknowledgementIsAnsweredOnce() throws InterruptedException {
+        DiscoveryClient client = new DiscoveryClient(channel);
+        client.send(ResourceType.ASSIGNMENT, "", "a", "b");
+        String first = client.next().getNonce();
+        client.send(ResourceType.ASSIGNMENT, first, "a", "b");
+
+        client.send(ResourceType.ASSIGNMENT, first, "b", "a");
+
+        DiscoveryResponse again = client.next();
+        assertThat(again.getResourcesCount()).isEqualTo(2);
+        client.send(ResourceType.ASSIGNMENT, again.getNonce(), "a", "b");
+        client.send(ResourceType.CLUSTER, "", "a");
+        assertThat(client.next().getTypeUrl()).isEqualTo(ResourceType.CLUSTER.url());
+    }
+
+    @Test
+    void repeatedRequestThatCrossesAResponseIsAnsweredAfterItsAcknowledgement() throws InterruptedException {
+        DiscoveryClient client = new DiscoveryClient(channel);
+        client.send(ResourceType.ASSIGNMENT, "", "orders", "web");
+        String first = client.next().getNonce();
+        client.send(ResourceType.ASSIGNMENT, first, "orders", "web");
+        registerOnly(instance("web", "w1", "10.0.0.6", 80));
+        String second = client.next().getNonce();
+
+        client.send(ResourceType.ASSIGNMENT, first, "orders", "web");
+        client.send(ResourceType.ASSIGNMENT, second, "orders", "web");
+
+        assertThat(namesOfNext(client)).contains("orders");
+    }
+
+    /** It sends one request for all clusters of a file that were added or changed. */
+    @Test
+    void envoyGetsAllAssignmentsWithAFurtherOne() throws InterruptedException {
+        DiscoveryClient envoy = envoy("a");
+        String first = envoy.next().getNonce();
+        envoy.send(ResourceType.ASSIGNMENT, first, "a");
+
+        envoy.send(ResourceType.ASSIGNMENT, first, "a", "b");
+
+        assertThat(namesOfNext(envoy)).containsExactly("a", "b");
+    }
+
+    @Test
+    void grpcGetsALocalityForEachZoneAndWeightAndEnvoyOneForEachZone() throws InterruptedException {
+        registerOnly(
+                instance("orders", "o1", "10.0.0.1", 80).setZone("a"),
+                instance("orders", "o2", "10.0.0.2", 80).setZone("a"),
+                instance("orders", "o3", "10.0.0.3", 80).setZone("a").setWeight(1),
+                instance("orders", "o4", "10.0.0.4", 80).setZone("b").setWeight(1));
+        DiscoveryClient grpc = new DiscoveryClient(channel);
+        grpc.send(ResourceType.ASSIGNMENT, "", "orders");
+
+        assertThat(localities(grpc)).containsExactly("a/ 200 [100, 100]", "a/weight-1 1 [1]", "b/weight-1 1 [1]");
+        assertThat(localities(envoy("orders"))).containsExactly("a/ 201 [1, 100, 100]", "b/ 1 [1]");
+    }
+
+    private DiscoveryClient envoy(String name) {
+        UnknownFieldSet userAgent = UnknownFieldSet.newBuilder()
+                .addField(
+                        6,
+                        UnknownFieldSet.Field.newBuilder()
+                                .addLengthDelimited(ByteString.copyFromUtf8("envoy"))
+                                .build())
+                .build();
+        DiscoveryClient client = new DiscoveryClient(channel);
+        client.send(DiscoveryClient.request(ResourceType.ASSIGNMENT, "", name)
+                .setNode(Node.newBuilder().setUnknownFields(userAgent))
+                .build());
+        return client;
+    }
+
+    /** Returns the localities of the next assignment: the name, the weight, and the weights of the endpoints. */
+    private static List<String> localities(DiscoveryClient client) throws InterruptedException {
+        return client.nextAssignments().get(0).getEndpointsList().stream()
+                .map(each ->
+                        each.getLocality().getZone() + "/" + each.getLocality().getSubZone() + " "
+                                + each.getLoadBalancingWeight().getValue() + " "
+                                + each.getLbEndpointsList().stream()
+                                        .map(endpoint -> endpoint.getLoadBalancingWeight()
+                                                .getValue())
+                                        .sorted()
+                                        .toList())
+                .toList();
+    }
+
+    private static List<String> namesOfNext(DiscoveryClient client) throws InterruptedException {
+        return client.nextAssignments().stream()
+                .map(ClusterLoadAssignment::getClusterName)
+                .toList();
     }
 
     /** Older versions of Envoy and of gRPC for Node.js keep the nonce when they connect again. */
@@ -428,7 +538,8 @@ final class DiscoveryServiceTest {
                         .build()));
 
         ClusterLoadAssignment assignment = DiscoveryClient.assignment(Assignment.named(
-                "Orders", Assignment.endpoints(registered.catalog().service(ServiceName.of("", "orders")))));
+                "Orders",
+                Assignment.endpoints(registered.catalog().service(ServiceName.of("", "orders")), ClientKind.ENVOY)));
 
         assertThat(assignment.getClusterName()).isEqualTo("Orders");
         assertThat(assignment.getEndpointsList())

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.xds;
+
+import com.google.protobuf.ByteString;
+import dev.muster.bridge.xds.v3.Node;
+
+/** The clients that need different responses. */
+enum ClientKind {
+    /** Follows the weights of localities, and ignores those of endpoints. Gets its clusters from this server. */
+    GRPC,
+    /**
+     * Follows the weights of endpoints, and can prefer the locality that is equal to its own. Has its own clusters, which can
+     * change.
+     */
+    ENVOY;
+
+    /** The field {@code user_agent_name} of a node. */
+    private static final int USER_AGENT = 6;
+
+    /** Returns the kind of the client that describes itself so. Unknown clients count as gRPC. */
+    static ClientKind of(Node node) {
+        return node.getUnknownFields()
+                        .getField(USER_AGENT)
+                        .getLengthDelimitedList()
+                        .contains(ByteString.copyFromUtf8("envoy"))
+                ? ENVOY
+                : GRPC;
+    }
+}
