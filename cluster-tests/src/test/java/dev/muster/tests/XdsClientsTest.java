@@ -2,8 +2,10 @@
 package dev.muster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
@@ -46,6 +48,41 @@ final class XdsClientsTest {
     @Timeout(value = 360, unit = TimeUnit.SECONDS)
     void onlyCallsToKilledInstancesFailAlsoIfTheRegistryIsDownForAMinute(TestCluster cluster) {
         callThroughAllFaults(cluster, Duration.ofMinutes(1));
+    }
+
+    @Test
+    @Timeout(value = 360, unit = TimeUnit.SECONDS)
+    @Tag("long")
+    void instancesGetCallsAccordingToTheirWeights(TestCluster cluster) {
+        XdsPrograms.require();
+        CountingInstances instances = cluster.closedWithCluster(new CountingInstances(3));
+        MusterClient muster = cluster.client();
+        Registration first = muster.register(weighted(instances, 0, "a", 100));
+        muster.register(weighted(instances, 1, "a", 20));
+        muster.register(weighted(instances, 2, "b", 80));
+        List<ForeignProgram> clients = startClients(cluster);
+        awaitShares(instances, clients.size(), 0.5, 0.1, 0.4);
+
+        first.update(InstanceUpdate.none().weight(300));
+
+        awaitShares(instances, clients.size(), 0.75, 0.05, 0.2);
+        assertThat(failures(clients)).allMatch(List::isEmpty);
+    }
+
+    private static ServiceInstance weighted(CountingInstances instances, int instance, String zone, int weight) {
+        return ServiceInstance.of("orders", "o" + instance)
+                .endpoint("grpc", "127.0.0.1", instances.port(instance))
+                .zone(zone)
+                .weight(weight);
+    }
+
+    /** Clients select a locality at random. For 1,000 calls the tolerance is more than three standard deviations. */
+    private static void awaitShares(CountingInstances instances, int clients, double... shares) {
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(instances.sharesOfLastCalls(1_000))
+                        .hasSize(clients)
+                        .allSatisfy((client, actual) ->
+                                assertThat(actual).as(client).containsExactly(shares, within(0.05))));
     }
 
     private static void callThroughAllFaults(TestCluster cluster, Duration outage) {

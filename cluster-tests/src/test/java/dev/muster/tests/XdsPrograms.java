@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,33 +73,42 @@ final class XdsPrograms {
                 "env",
                 "-u",
                 ForeignProgram.LIBRARIES,
-                variable(name, bootstrap),
+                variable(cluster, name, bootstrap),
                 "python3",
                 "src/test/resources/clients/xds.py",
                 TARGET);
     }
 
     ForeignProgram startNode() {
-        return start("node", "env", variable("node", bootstrap), "node", "src/test/resources/clients/xds.js", TARGET);
+        return start(
+                "node",
+                "env",
+                variable(cluster, "node", bootstrap),
+                "node",
+                "src/test/resources/clients/xds.js",
+                TARGET);
     }
 
     ForeignProgram startJava() {
         String names = order().stream()
                 .map(node -> hosts.get(node) + " " + ALL_NODES + "\n")
                 .collect(Collectors.joining());
-        return start(
-                "java",
+        return startJava(
+                cluster, bootstrap(ALL_NODES + ":" + port), "-Djdk.net.hosts.file=" + write(cluster, "hosts", names));
+    }
+
+    /** Starts the client for Java with this text of its bootstrap file, and these options of the JVM. */
+    static ForeignProgram startJava(TestCluster cluster, String bootstrap, String... options) {
+        List<String> command = new ArrayList<>(List.of(
                 "env",
-                variable("java", bootstrap(ALL_NODES + ":" + port)),
+                variable(cluster, "java", bootstrap),
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx128m",
                 "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Djdk.net.hosts.file=" + write("hosts", names),
-                "-cp",
-                javaClassPath(),
-                "dev.muster.bridge.caller.CallingApplication",
-                TARGET);
+                "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of(options));
+        command.addAll(List.of("-cp", javaClassPath(), "dev.muster.bridge.caller.CallingApplication", TARGET));
+        return cluster.closedWithCluster(ForeignProgram.start(cluster.folder(), "java", command));
     }
 
     private ForeignProgram start(String name, String... command) {
@@ -112,11 +122,11 @@ final class XdsPrograms {
     }
 
     /** Writes the file for a client, and returns the variable that names it. */
-    private String variable(String client, String text) {
-        return "GRPC_XDS_BOOTSTRAP=" + write(client + "-xds.json", text);
+    private static String variable(TestCluster cluster, String client, String text) {
+        return "GRPC_XDS_BOOTSTRAP=" + write(cluster, client + "-xds.json", text);
     }
 
-    private Path write(String name, String text) {
+    private static Path write(TestCluster cluster, String name, String text) {
         try {
             return Files.writeString(cluster.folder().resolve(name), text);
         } catch (IOException e) {

@@ -141,6 +141,7 @@ public final class MusterServer implements AutoCloseable {
                     RpcConfig.at(new InetSocketAddress(
                                     config.listen().host(), config.listen().port()))
                             .withTls(tls)
+                            .withAnonymousXds(config.bridges().xdsAnonymous())
                             .withRequestsPerSecond(config.requestsPerSecond()),
                     new LocalNode(
                             new NodeInfo(

@@ -122,6 +122,7 @@ public record ServerConfig(
      *
      * @param consulDatacenter the name of the data center for clients of Consul, by HTTP and DNS; in lower case
      * @param dnsListen the address of the DNS port; empty if it follows from that of the client port
+     * @param xdsAnonymous whether clients of xDS need no certificate in mode {@link TlsMode#REQUIRE}; false without {@code xds}
      */
     public record Bridges(
             boolean eureka,
@@ -129,7 +130,8 @@ public record ServerConfig(
             String consulDatacenter,
             boolean dns,
             Optional<HostPort> dnsListen,
-            boolean xds) {}
+            boolean xds,
+            boolean xdsAnonymous) {}
 
     /**
      * The conditions for writing a snapshot. One of them is sufficient. All count from the last snapshot.

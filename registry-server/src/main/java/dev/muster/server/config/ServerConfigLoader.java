@@ -77,7 +77,8 @@ public final class ServerConfigLoader {
                         settings.get(SettingKeys.CONSUL_DATACENTER),
                         settings.get(SettingKeys.DNS),
                         settings.optional(SettingKeys.DNS_LISTEN),
-                        settings.get(SettingKeys.XDS)),
+                        settings.get(SettingKeys.XDS),
+                        anonymousXds()),
                 settings.get(SettingKeys.LIMIT_REQUESTS),
                 settings.get(SettingKeys.PRESET),
                 settings.get(SettingKeys.ELECTION_TIMEOUT),
@@ -97,6 +98,15 @@ public final class ServerConfigLoader {
                         settings.get(SettingKeys.EXPIRY_WINDOW),
                         settings.get(SettingKeys.EXPIRY_HOLD)),
                 settings.get(SettingKeys.RESTORE_LOCK_PAUSE));
+    }
+
+    private boolean anonymousXds() {
+        boolean enabled = settings.get(SettingKeys.XDS_ANONYMOUS);
+        if (enabled && !settings.get(SettingKeys.XDS)) {
+            settings.warn("xds.anonymous: on has no effect without xDS; set xds to on");
+            return false;
+        }
+        return enabled;
     }
 
     /** Reads the setting of a bridge that needs the HTTP port. */

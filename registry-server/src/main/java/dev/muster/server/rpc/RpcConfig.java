@@ -12,9 +12,15 @@ import java.net.InetSocketAddress;
  * @param ioThreads the number of threads that serve the connections
  * @param requestsPerSecond the rate at which one caller may send requests
  * @param tls protects this port, and connections to the client ports of other nodes
+ * @param anonymousXds whether clients of xDS need no certificate, although {@code tls} requires one
  */
 public record RpcConfig(
-        InetSocketAddress address, int maxConnections, int ioThreads, int requestsPerSecond, NodeTls tls) {
+        InetSocketAddress address,
+        int maxConnections,
+        int ioThreads,
+        int requestsPerSecond,
+        NodeTls tls,
+        boolean anonymousXds) {
     /** More than a node with two processors executes. */
     private static final int DEFAULT_REQUESTS_PER_SECOND = 100_000;
 
@@ -22,16 +28,21 @@ public record RpcConfig(
     public static RpcConfig at(InetSocketAddress address) {
         int processors = Runtime.getRuntime().availableProcessors();
         return new RpcConfig(
-                address, 10_000, Math.max(1, Math.min(4, processors)), DEFAULT_REQUESTS_PER_SECOND, NodeTls.OFF);
+                address, 10_000, Math.max(1, Math.min(4, processors)), DEFAULT_REQUESTS_PER_SECOND, NodeTls.OFF, false);
     }
 
     /** Returns this configuration with another limit for the requests of one caller. */
     public RpcConfig withRequestsPerSecond(int limit) {
-        return new RpcConfig(address, maxConnections, ioThreads, limit, tls);
+        return new RpcConfig(address, maxConnections, ioThreads, limit, tls, anonymousXds);
     }
 
     /** Returns this configuration with another protection of the connections. */
     public RpcConfig withTls(NodeTls other) {
-        return new RpcConfig(address, maxConnections, ioThreads, requestsPerSecond, other);
+        return new RpcConfig(address, maxConnections, ioThreads, requestsPerSecond, other, anonymousXds);
+    }
+
+    /** Returns this configuration with or without clients of xDS that have no certificate. */
+    public RpcConfig withAnonymousXds(boolean admitted) {
+        return new RpcConfig(address, maxConnections, ioThreads, requestsPerSecond, tls, admitted);
     }
 }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /**
  * The client port of a node. It opens before the node has a replica, because other nodes ask for its identity during the
@@ -81,9 +82,10 @@ public final class RpcServer implements AutoCloseable {
                 services.contact(),
                 services.dismissals(),
                 new ConnectionRefusals(services::clusterSize, platform::nanos));
-        this.listening = new BoundedServerChannel(
-                () -> Math.min(config.maxConnections(), FileDescriptors.CLIENT_PORT.maxConnections()), xds::admit);
-        this.server = build(config.address());
+        IntSupplier maxConnections =
+                () -> Math.min(config.maxConnections(), FileDescriptors.CLIENT_PORT.maxConnections());
+        this.listening = new BoundedServerChannel(maxConnections, xds::admit);
+        this.server = build(protectedPort(config, maxConnections));
     }
 
     /**
@@ -191,13 +193,21 @@ public final class RpcServer implements AutoCloseable {
         var unusedConnections = connections.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private Server build(InetSocketAddress address) {
+    private NettyServerBuilder protectedPort(RpcConfig config, IntSupplier maxConnections) {
+        if (!config.anonymousXds() || !tls.requiresCertificates()) {
+            return NettyServerBuilder.forAddress(config.address(), tls.clientPort());
+        }
+        AnonymousXds guard = new AnonymousXds(maxConnections, xds::close);
+        return NettyServerBuilder.forAddress(config.address(), tls.clientPortWithOptionalCertificates())
+                .addTransportFilter(guard)
+                .intercept(guard);
+    }
 
+    private Server build(NettyServerBuilder port) {
         services.addUnprotected(ProtoReflectionServiceV1.newInstance());
         services.addUnprotected(reflectionForOlderTools());
 
-        return NettyServerBuilder.forAddress(address, tls.clientPort())
-                .channelFactory(() -> listening)
+        return port.channelFactory(() -> listening)
                 .bossEventLoopGroup(acceptor)
                 .workerEventLoopGroup(connections)
                 .directExecutor()

@@ -91,9 +91,21 @@ final class XdsConnections implements ServerInterceptor {
             Channel connection = connections.remove(address);
             if (connection != null) {
                 refusals.add(address.getAddress());
-                // Past the handler of gRPC, which would wait for the end of all streams.
-                connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+                close(connection);
             }
         }
+    }
+
+    /** Closes the connection from this address, if there is one. */
+    void close(SocketAddress client) {
+        Channel connection = connections.get(client);
+        if (connection != null) {
+            close(connection);
+        }
+    }
+
+    private static void close(Channel connection) {
+        // Past the handler of gRPC, which would wait for the end of all streams.
+        connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
     }
 }

@@ -108,17 +108,22 @@ public final class NodeTls {
 
     /** Returns the protection of the client port. In mode {@link TlsMode#REQUIRE} clients have to present a certificate. */
     public ServerCredentials clientPort() {
-        return credentials.map(this::clientPort).orElseGet(InsecureServerCredentials::create);
+        return clientPort(requiresCertificates() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
     }
 
-    private ServerCredentials clientPort(Supplier<TlsCredentials> newest) {
-        return InternalNettyServerCredentials.create(
-                mode.acceptsPlaintext()
-                        ? new TlsOrPlaintext(
-                                NewestSslContext.forServer(newest, ClientAuth.OPTIONAL),
-                                InternalProtocolNegotiators.serverPlaintext())
-                        : new TlsOrPlaintext(
-                                NewestSslContext.forServer(newest, ClientAuth.REQUIRE), new PlaintextRefusal()));
+    /** Returns the protection of a client port whose handshake also admits clients without a certificate. The port has to refuse their calls. */
+    public ServerCredentials clientPortWithOptionalCertificates() {
+        return clientPort(ClientAuth.OPTIONAL);
+    }
+
+    private ServerCredentials clientPort(ClientAuth certificates) {
+        return credentials
+                .map(newest -> InternalNettyServerCredentials.create(new TlsOrPlaintext(
+                        NewestSslContext.forServer(newest, certificates),
+                        mode.acceptsPlaintext()
+                                ? InternalProtocolNegotiators.serverPlaintext()
+                                : new PlaintextRefusal())))
+                .orElseGet(InsecureServerCredentials::create);
     }
 
     /**

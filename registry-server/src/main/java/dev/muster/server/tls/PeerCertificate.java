@@ -2,6 +2,7 @@
 package dev.muster.server.tls;
 
 import dev.muster.tls.CertificateNames;
+import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import java.security.cert.X509Certificate;
@@ -11,16 +12,22 @@ import javax.net.ssl.SSLSession;
 /**
  * What the certificate of a connection says about the other side. Immutable.
  *
+ * @param isPresent whether the other side has presented a certificate
  * @param name the common name of its subject; empty if there is no certificate
  * @param node whether it identifies a node of the cluster
  */
-public record PeerCertificate(String name, boolean node) {
-    private static final PeerCertificate NONE = new PeerCertificate("", false);
+public record PeerCertificate(boolean isPresent, String name, boolean node) {
+    private static final PeerCertificate NONE = new PeerCertificate(false, "", false);
     private static final String KEY = PeerCertificate.class.getName();
 
     /** Returns the certificate of the connection of this call. It is parsed once for each connection. */
     public static PeerCertificate of(ServerCall<?, ?> call) {
-        SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        return of(call.getAttributes());
+    }
+
+    /** Returns the certificate of the gRPC connection with these attributes. */
+    public static PeerCertificate of(Attributes connection) {
+        SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         return session == null ? NONE : of(session);
     }
 
@@ -38,6 +45,7 @@ public record PeerCertificate(String name, boolean node) {
         try {
             X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
             return new PeerCertificate(
+                    true,
                     CertificateNames.common(certificate),
                     CertificateNames.node(certificate).isPresent());
         } catch (SSLPeerUnverifiedException withoutCertificate) {

@@ -78,7 +78,7 @@ final class ServerConfigLoaderTest {
                         false,
                         ServerConfig.Tls.OFF,
                         new Http(true, List.of(), Optional.empty()),
-                        new Bridges(false, false, "dc1", false, Optional.empty(), false),
+                        new Bridges(false, false, "dc1", false, Optional.empty(), false, false),
                         100_000,
                         Preset.LAN,
                         Duration.ofMillis(500),
@@ -128,6 +128,7 @@ final class ServerConfigLoaderTest {
         values.put("dns", "on");
         values.put("dns.listen", "127.0.0.1:53");
         values.put("xds", "on");
+        values.put("xds.anonymous", "on");
         values.put("limit.requests", "50");
         values.put("preset", "wan");
         values.put("election.timeout", "2s");
@@ -172,7 +173,7 @@ final class ServerConfigLoaderTest {
                                 certificates.resolve("n2.pem"),
                                 certificates.resolve("n2-key.pem")))),
                 new Http(false, List.of("muster.example.org", "registry"), Optional.of(new HostPort("0.0.0.0", 7490))),
-                new Bridges(true, true, "eu-west_1", true, Optional.of(new HostPort("127.0.0.1", 53)), true),
+                new Bridges(true, true, "eu-west_1", true, Optional.of(new HostPort("127.0.0.1", 53)), true, true),
                 50,
                 Preset.WAN,
                 Duration.ofSeconds(2),
@@ -261,6 +262,7 @@ final class ServerConfigLoaderTest {
                 dns: on
                 dns.listen: 127.0.0.1:53
                 xds: on
+                xds.anonymous: on
                 limit:
                   requests: 50
                 tls:

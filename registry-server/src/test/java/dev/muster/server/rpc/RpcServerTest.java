@@ -55,7 +55,7 @@ final class RpcServerTest {
     private static final int MAX_CONNECTIONS = 30;
 
     private final TestNode node =
-            TestNode.leader(new RpcConfig(TestNode.config().address(), MAX_CONNECTIONS, 2, 50_000, NodeTls.OFF));
+            TestNode.leader(new RpcConfig(TestNode.config().address(), MAX_CONNECTIONS, 2, 50_000, NodeTls.OFF, false));
 
     @AfterEach
     void close() {

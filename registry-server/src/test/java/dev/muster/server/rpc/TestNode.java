@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A node at a real loopback port, with a channel to it. */
@@ -63,11 +64,19 @@ public final class TestNode implements AutoCloseable {
     }
 
     public static TestNode leader(RpcConfig config) {
+        return leader(config, rpc -> {});
+    }
+
+    /** {@code beforeServing} gets the port when it is open. */
+    static TestNode leader(RpcConfig config, Consumer<RpcServer> beforeServing) {
         ThreadPoolExecutor applying = oneThread();
         return new TestNode(
                 "node-1",
-                rpc -> Replicas.start(
-                        new Peer("node-1", "disk-1", "127.0.0.1:1", "127.0.0.1:" + rpc.port()), s -> s, applying),
+                rpc -> {
+                    beforeServing.accept(rpc);
+                    return Replicas.start(
+                            new Peer("node-1", "disk-1", "127.0.0.1:1", "127.0.0.1:" + rpc.port()), s -> s, applying);
+                },
                 applying,
                 config);
     }

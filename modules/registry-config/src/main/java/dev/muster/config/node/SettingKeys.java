@@ -87,6 +87,11 @@ public final class SettingKeys {
             SettingParsers::address);
     public static final SettingKey<Boolean> XDS = SettingKey.withDefault(
             "xds", "gRPC clients that find services by xDS, on or off", "off", SettingParsers::onOrOff);
+    public static final SettingKey<Boolean> XDS_ANONYMOUS = SettingKey.withDefault(
+            "xds.anonymous",
+            "clients of xDS without a certificate although tls.mode is require, on or off",
+            "off",
+            SettingParsers::onOrOff);
     public static final SettingKey<Integer> LIMIT_REQUESTS = SettingKey.withDefault(
             "limit.requests",
             "maximum number of calls and writes per second of one caller",
@@ -192,6 +197,7 @@ public final class SettingKeys {
             DNS,
             DNS_LISTEN,
             XDS,
+            XDS_ANONYMOUS,
             LIMIT_REQUESTS,
             PRESET,
             ELECTION_TIMEOUT,

@@ -12,8 +12,8 @@ import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 
 /**
- * Protects a cluster that requires certificates but has no access rules yet. Its client port accepts no connection without a
- * certificate. The HTTP port does, because browsers have none, so this interceptor rejects the calls. With access rules it
+ * Protects a cluster that requires certificates but has no access rules yet. The HTTP port accepts connections without a
+ * certificate, because browsers have none, and the client port can do so for xDS. This class rejects their calls. With access rules it
  * accepts all calls: the rules decide what a caller without credentials may do. Thread-safe.
  */
 public final class CertificateRule implements ServerInterceptor {

@@ -58,6 +58,7 @@ public final class LocalReads {
      * @throws RuntimeException with an error of the registry if the client may not read any service now
      */
     public String identify(LocalCaller client, AccessControl access) {
+        checkCertificate(client);
         String identity = Caller.of(client, node, authenticator).identity();
         AccessGate.check(access, identity, REQUEST);
         return identity;
