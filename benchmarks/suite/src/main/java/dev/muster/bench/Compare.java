@@ -32,7 +32,7 @@ public final class Compare {
 
     /**
      * Runs the comparison. The system property {@code bench.folder} is the folder for clusters and results. The exit
-     * code is 1 if a step failed.
+     * code is 1 if a step failed, and 3 if the options or the limits of this machine allow no run.
      */
     public static void main(String[] arguments) throws Exception {
         Options options = Options.parse(arguments, Path.of(System.getProperty("bench.folder")));
@@ -42,6 +42,11 @@ public final class Compare {
             return;
         }
         Plan plan = Plan.of(options);
+        List<String> obstacles = plan.obstacles();
+        if (!obstacles.isEmpty()) {
+            obstacles.forEach(System.err::println);
+            System.exit(3);
+        }
         Files.createDirectories(options.folder());
         Compare compare = new Compare(options, plan, Progress.of(options.folder(), identity(options, plan)));
         compare.printDuration();
@@ -101,7 +106,14 @@ public final class Compare {
         List<Measurement> results = new ArrayList<>();
         try {
             step.suite()
-                    .run(new Trial(step.kind(), options.scale(), step.round(), folder, options::wants, results::add));
+                    .run(new Trial(
+                            step.kind(),
+                            options.scale(),
+                            step.round(),
+                            folder,
+                            options.folder().resolve("threads"),
+                            options::wants,
+                            results::add));
             progress.done(step, results);
         } catch (InterruptedException e) {
             throw e;

@@ -21,7 +21,7 @@ record Options(
         Path folder) {
     private static final String USAGE = """
             usage: compare.sh [--quick] [--smoke] [--warm-up S] [--rounds N] [--faults N] [--only WORK] [--system NAME]
-                              [--previous] [--dry-run]
+                              [--clients N] [--previous] [--dry-run]
 
               --quick        two rounds, 10 seconds of warm-up, and three workloads unless --only selects others: less
                              than ten minutes
@@ -29,6 +29,7 @@ record Options(
               --warm-up S    seconds of load before the measurement of each workload (60)
               --rounds N     alternating rounds (5)
               --faults N     kills and pauses of the leader, over all rounds (20)
+              --clients N    clients that return (5000), that storm (10000), and that stay connected (20000)
               --only WORK    only the workload with this name, or all whose names contain it; can be repeated
               --system NAME  only this system; can be repeated
               --previous     also the previous release of Muster, built from the git history
@@ -62,6 +63,7 @@ record Options(
                 case "--warm-up" -> scale = scale.warmUp(Duration.ofSeconds(number(word, words)));
                 case "--rounds" -> scale = scale.rounds(number(word, words));
                 case "--faults" -> scale = scale.faults(number(word, words));
+                case "--clients" -> scale = scale.clients(number(word, words));
                 case "--only" -> workloads.add(value(word, words));
                 case "--system" -> systems.add(value(word, words));
                 case "--previous" -> previous = true;

@@ -3,6 +3,7 @@ package dev.muster.bench;
 
 import dev.muster.bench.muster.MusterCluster;
 import dev.muster.bench.system.Cluster;
+import dev.muster.bench.system.Limits;
 import dev.muster.bench.workload.Scale;
 import dev.muster.bench.workload.Suite;
 import java.time.Duration;
@@ -50,6 +51,18 @@ record Plan(List<Step> steps) {
             }
         }
         return new Plan(List.copyOf(steps));
+    }
+
+    /** Why this machine cannot run the plan, one line for each suite; empty if it can. */
+    List<String> obstacles() {
+        List<String> obstacles = new ArrayList<>();
+        for (Suite suite : steps.stream().map(Step::suite).distinct().toList()) {
+            String missing = Limits.missing(suite.connections());
+            if (missing != null) {
+                obstacles.add(String.join("; ", suite.workloads()) + ": " + missing);
+            }
+        }
+        return obstacles;
     }
 
     private static Stream<Cluster.Kind> kinds(Suite suite, Options options) {

@@ -21,7 +21,13 @@ import dev.muster.v1.StatusResponse;
 import dev.muster.v1.TakeSnapshotRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,6 +160,41 @@ public final class MusterCluster implements Cluster {
     @Override
     public Clients clients(int count) {
         return new MusterClients(count, client -> Ports.of(BASE, client % nodes.size()));
+    }
+
+    /** Returns a factory of Java clients that know all nodes. */
+    public Clients.Factory javaClients() {
+        return new JavaClients.Factory(IntStream.range(0, nodes.size())
+                .mapToObj(MusterCluster::address)
+                .toList());
+    }
+
+    /** Whether the node accepts connections of clients, ready or not. */
+    public boolean listens(int node) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), Ports.of(BASE, node))) {
+            return socket.isConnected();
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    /** Reads a metric without labels from each node. */
+    public List<Long> metric(String name) throws IOException, InterruptedException {
+        HttpClient http = HttpClient.newHttpClient();
+        List<Long> values = new ArrayList<>();
+        for (int node = 0; node < nodes.size(); node++) {
+            URI page = URI.create("http://127.0.0.1:" + (Ports.of(BASE, node) + HTTP_OFFSET) + "/metrics");
+            HttpRequest request =
+                    HttpRequest.newBuilder(page).timeout(REQUEST_TIMEOUT).build();
+            values.add(http.send(request, HttpResponse.BodyHandlers.ofString())
+                    .body()
+                    .lines()
+                    .filter(line -> line.startsWith(name + " "))
+                    .map(line -> Math.round(Double.parseDouble(line.substring(name.length()))))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException(page + " has no metric " + name)));
+        }
+        return values;
     }
 
     @Override

@@ -27,6 +27,20 @@ public enum Figure {
     SECONDS("seconds", Better.LOWER),
     /** The total time of the first run, in which the servers are not warm. */
     FIRST_SECONDS("first s", Better.LOWER),
+    /** The part of the total time after all nodes were ready. */
+    SERVING_SECONDS("serving s", Better.LOWER),
+    /** The part of the total time after all nodes accepted connections. */
+    LISTENING_SECONDS("listening s", Better.LOWER),
+    /** The whole CPU time of the servers. */
+    SERVER_SECONDS("srv s", Better.LOWER),
+    /** The whole CPU time of the clients. */
+    CLIENT_SECONDS("cli s", Better.LOWER),
+    /** CPU time per minute of the node that has used the most. */
+    BUSIEST_CPU_PER_MINUTE("busiest s/min", Better.LOWER),
+    /** Leases that ended although their clients were alive. */
+    ENDED_LEASES("leases ended", Better.LOWER),
+    /** Elections with a winner, after the first. */
+    LEADER_CHANGES("new leaders", Better.LOWER),
     /** CPU time of the servers for 100,000 operations or events. */
     SERVER_CPU("srv s/100k", Better.LOWER),
     /** CPU time of the client for 100,000 operations or events. */

@@ -3,19 +3,40 @@ package dev.muster.bench.system;
 
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Many clients, each with a connection, a session or lease, and an instance of its own. They use the protocol of the system
- * without its client library, because a library has threads for each client. Thread-safe.
- */
+/** Many clients, each with connections, a session or lease, and an instance of its own. They share a few threads. Thread-safe. */
 public interface Clients extends AutoCloseable {
+    /** How many clients have their instances in the same service. */
+    int OF_SERVICE = 10;
+
+    /** The service of the client with this number. */
+    static String service(int number) {
+        return "clients-" + number / OF_SERVICE;
+    }
+
+    /** Creates the clients of a running cluster. Implementations are records, which reach other processes as JSON. */
+    interface Factory {
+        /** Creates the clients with the numbers from {@code first} on, without connecting them. */
+        Clients create(int first, int count);
+
+        /** The most connections that a client has at a time. */
+        default int connectionsEach() {
+            return 1;
+        }
+    }
+
     /**
-     * Registers the instance of a client, or changes it. A client without a connection first connects to its node and continues
-     * its session. Completes when a quorum has the write on disk, and fails if the connection is lost. Must not be called again
-     * for this client before that.
+     * Registers the instance of a client, or changes it. A client without a connection first connects and continues its session.
+     * Completes when a quorum has the write on disk. May fail if the connection is lost. Must not be called again for this client
+     * before that.
      *
-     * @param client the number of the client, from 0; the clients are distributed over all nodes
+     * @param client the index of the client among these, from 0
      */
     CompletableFuture<?> write(int client);
+
+    /** The number of failed attempts to connect that did not fail a write, because the clients repeated them. */
+    default int repeatedAttempts() {
+        return 0;
+    }
 
     @Override
     void close();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bench.system;
 
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -110,6 +111,13 @@ public interface Cluster extends AutoCloseable {
     default void kill() throws InterruptedException {
         for (Node node : nodes()) {
             node.kill();
+        }
+    }
+
+    /** Starts all nodes again after {@link #kill}, and does not wait for them. */
+    default void restart() throws IOException {
+        for (Node node : nodes()) {
+            node.restart();
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A server process. It ends with this JVM at the latest. */
+/** The process of a server, or of many clients. It ends with this JVM at the latest. */
 public final class Node {
     /** The maximum heap of each server with a JVM, in the format of the option -Xmx. */
     public static final String HEAP = System.getProperty("bench.heap", "2g");
@@ -116,6 +116,11 @@ public final class Node {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** The CPU time of the threads since their start. */
+    public ThreadTimes threadTimes() {
+        return ThreadTimes.of(process.pid());
     }
 
     /** The CPU time of the process since its start. */

@@ -7,25 +7,16 @@ import dev.muster.bench.report.Figure;
 import dev.muster.bench.report.Figures;
 import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
-import dev.muster.bench.system.Node;
+import dev.muster.bench.system.Wave;
 import dev.muster.bench.zookeeper.ZooKeeperCluster;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Measures how long many clients need to return after all nodes were killed and serve again: they connect at the same moment,
- * continue their sessions, and write until each has an acknowledged write.
+ * Measures how long many clients need to return after all nodes were killed, from the start of the nodes. When these serve, the
+ * clients connect at the same moment, continue their sessions, and write until each has an acknowledged write.
  */
 final class ReturnSuite implements Suite {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    /** The pause of a client after a failed attempt. */
-    private static final long PAUSE_MILLIS = 100;
-
     private final int count;
 
     ReturnSuite(int count) {
@@ -44,52 +35,31 @@ final class ReturnSuite implements Suite {
 
     @Override
     public Duration length(Scale scale) {
-        return Duration.ofSeconds(30);
+        return Duration.ofSeconds(5 + count / 300);
+    }
+
+    @Override
+    public int connections() {
+        return count;
     }
 
     @Override
     public void run(Trial trial) throws Exception {
         try (Cluster cluster = trial.start();
                 Clients clients = cluster.clients(count)) {
-            writeAll(clients);
+            var unusedFailures = Wave.gradual(clients, count);
             cluster.kill();
-            for (Node node : cluster.nodes()) {
-                node.restart();
-            }
-            var unused = Cluster.awaitReady(cluster);
             long start = System.nanoTime();
-            int failures = writeAll(clients);
-            trial.report(
-                    workloads().get(0),
-                    Figures.of(Figure.SECONDS, (System.nanoTime() - start) / 1e9)
-                            .and(Figure.FAILURES, failures));
-        }
-    }
-
-    /** Returns when each client has an acknowledged write, with the number of failed attempts. */
-    private int writeAll(Clients clients) throws InterruptedException, TimeoutException {
-        Writes writes = new Writes(clients, new CountDownLatch(count), new AtomicInteger());
-        for (int client = 0; client < count; client++) {
-            writes.start(client);
-        }
-        if (!writes.missing().await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new TimeoutException(writes.missing().getCount() + " of " + count
-                    + " clients have no acknowledged write after " + TIMEOUT.toSeconds() + " s");
-        }
-        return writes.failures().get();
-    }
-
-    private record Writes(Clients clients, CountDownLatch missing, AtomicInteger failures) {
-        void start(int client) {
-            var unused = clients.write(client).whenComplete((done, failure) -> {
-                if (failure == null) {
-                    missing.countDown();
-                } else {
-                    failures.incrementAndGet();
-                    CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                            .execute(() -> start(client));
-                }
-            });
+            cluster.restart();
+            var unused = Cluster.awaitReady(cluster);
+            CpuUsage cpu = CpuUsage.start(cluster);
+            long serving = System.nanoTime();
+            int failures = Wave.sudden(clients, count);
+            long end = System.nanoTime();
+            Figures figures =
+                    Figures.of(Figure.SECONDS, (end - start) / 1e9).and(Figure.SERVING_SECONDS, (end - serving) / 1e9);
+            trial.report(workloads().get(0), cpu.addTotalsTo(figures, count).and(Figure.FAILURES, failures));
+            cluster.kill();
         }
     }
 }

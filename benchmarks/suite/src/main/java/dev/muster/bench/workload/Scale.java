@@ -16,7 +16,7 @@ import java.util.List;
  * @param leaseTtl the time to live of the leases; long enough to grant all of them before the first one expires
  * @param services the number of services in the cache of a client
  * @param instances the numbers of instances in the workloads for large clusters
- * @param clients the number of clients that return after a restart
+ * @param clients the numbers of clients in the workloads with many connections
  */
 public record Scale(
         int rounds,
@@ -28,7 +28,16 @@ public record Scale(
         Duration leaseTtl,
         int services,
         List<Integer> instances,
-        int clients) {
+        ClientCounts clients) {
+    /**
+     * Numbers of clients.
+     *
+     * @param returning those that return to idle nodes after a restart
+     * @param storming the Java clients that return to a busy machine
+     * @param connected those with a lease and a watch each
+     */
+    public record ClientCounts(int returning, int storming, int connected) {}
+
     /** For the published figures. */
     public static final Scale FULL = new Scale(
             5,
@@ -40,7 +49,7 @@ public record Scale(
             Duration.ofSeconds(90),
             10_000,
             List.of(10_000, 100_000, 1_000_000),
-            5_000);
+            new ClientCounts(5_000, 10_000, 20_000));
 
     /** For a quick estimate. */
     public static final Scale QUICK = new Scale(
@@ -53,7 +62,7 @@ public record Scale(
             Duration.ofSeconds(90),
             10_000,
             List.of(100_000),
-            5_000);
+            FULL.clients());
 
     /** For a test of the benchmark itself. The figures mean nothing. */
     public static final Scale SMOKE = new Scale(
@@ -66,7 +75,7 @@ public record Scale(
             Duration.ofSeconds(15),
             100,
             List.of(2_000),
-            100);
+            new ClientCounts(100, 100, 100));
 
     /** Returns a copy with this number of rounds. */
     public Scale rounds(int newRounds) {
@@ -81,6 +90,21 @@ public record Scale(
     /** Returns a copy with this number of faults. */
     public Scale faults(int newFaults) {
         return new Scale(rounds, warmUp, time, newFaults, watchers, leases, leaseTtl, services, instances, clients);
+    }
+
+    /** Returns a copy with this number of clients in all workloads with many connections. */
+    public Scale clients(int count) {
+        return new Scale(
+                rounds,
+                warmUp,
+                time,
+                faults,
+                watchers,
+                leases,
+                leaseTtl,
+                services,
+                instances,
+                new ClientCounts(count, count, count));
     }
 
     /** The number of faults in each round, rounded up. */

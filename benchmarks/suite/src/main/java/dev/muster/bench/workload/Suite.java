@@ -15,7 +15,10 @@ public interface Suite {
     static List<Suite> all(Scale scale) {
         return Stream.<List<Suite>>of(
                         LoadSuite.all(),
-                        List.of(new StartSuite(), new ReturnSuite(scale.clients())),
+                        List.of(
+                                new StartSuite(),
+                                new ReturnSuite(scale.clients().returning()),
+                                new StormSuite(scale.clients().storming())),
                         DisconnectSuite.all(scale),
                         List.of(FailoverSuite.kills(), FailoverSuite.pauses()),
                         WatchSuite.all(scale),
@@ -40,6 +43,11 @@ public interface Suite {
 
     /** Estimates the duration of all workloads for one system in one round, without start and end of the cluster. */
     Duration length(Scale scale);
+
+    /** The most connections of one process, if they may exceed the limits of a machine. */
+    default int connections() {
+        return 0;
+    }
 
     /** Measures the selected workloads. */
     void run(Trial trial) throws Exception;

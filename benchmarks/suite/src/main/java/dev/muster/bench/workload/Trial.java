@@ -7,6 +7,7 @@ import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.Target;
 import dev.muster.cli.load.ClosedLoop;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param scale the sizes and durations
  * @param round the number of the round, from 1
  * @param folder the folder of the cluster
+ * @param profiles the folder for the processor time by kind of thread
  * @param wants tests whether a workload is selected
  * @param results receives the measurements
  */
@@ -31,6 +33,7 @@ public record Trial(
         Scale scale,
         int round,
         Path folder,
+        Path profiles,
         Predicate<String> wants,
         Consumer<Measurement> results) {
     private static final int WARM_UP_IN_FLIGHT = 64;
@@ -56,7 +59,7 @@ public record Trial(
         return wants.test(workload);
     }
 
-    /** Stores a result and prints it to standard error. */
+    /** Stores a result with its profile, and prints it to standard error. */
     void report(String workload, Figures figures) {
         results.accept(new Measurement(kind.title(), workload, round, figures.all()));
         System.err.printf(
@@ -67,6 +70,16 @@ public record Trial(
                 figures.all().entrySet().stream()
                         .map(figure -> figure.getKey().title() + " " + String.format("%.2f", figure.getValue()))
                         .collect(Collectors.joining("  ")));
+        if (!figures.profile().isEmpty()) {
+            String name = workload + " " + kind.title() + " " + round;
+            try {
+                Files.writeString(
+                        Files.createDirectories(profiles).resolve(name.replaceAll("[^A-Za-z0-9]+", "-") + ".txt"),
+                        workload + ", " + kind.title() + ", round " + round + ": " + figures.profile());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     /** Changes registered instances for the duration of the warm-up. */

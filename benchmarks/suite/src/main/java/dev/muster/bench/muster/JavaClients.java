@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bench.muster;
+
+import dev.muster.bench.system.Clients;
+import dev.muster.bench.system.Watches.Listener;
+import dev.muster.client.ClientOptions;
+import dev.muster.client.InstanceUpdate;
+import dev.muster.client.MusterClient;
+import dev.muster.client.Registration;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.internal.GrpcClient;
+import dev.muster.encoded.v1.EncodedServerFrame;
+import dev.muster.v1.SessionsGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall;
+import io.grpc.ForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Instances of the Java client with its default settings, which only share their threads. They renew their leases and return after
+ * a lost connection by themselves.
+ */
+public final class JavaClients implements Clients {
+    /** The default ttl of a session. */
+    public static final Duration TTL = Duration.ofSeconds(10);
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+    private final int first;
+    private final List<MusterClient> clients;
+    private final AtomicReferenceArray<@Nullable Registration> registrations;
+    private final AtomicInteger failedStreams = new AtomicInteger();
+
+    /** Creates clients that know all these nodes. */
+    record Factory(List<String> addresses) implements Clients.Factory {
+        @Override
+        public Clients create(int first, int count) {
+            return new JavaClients(addresses, first, count);
+        }
+
+        @Override
+        public int connectionsEach() {
+            return addresses.size();
+        }
+    }
+
+    private JavaClients(List<String> addresses, int first, int count) {
+        this.first = first;
+        ClientOptions options = new ClientOptions(
+                addresses,
+                "benchmark",
+                "default",
+                TTL,
+                REQUEST_TIMEOUT,
+                Optional.empty(),
+                true,
+                Optional.empty(),
+                Optional.empty());
+        SharedLoop loop = new SharedLoop();
+        SplittableRandom random = new SplittableRandom();
+        ClientInterceptor counter = new FailedStreams(failedStreams);
+        clients = Stream.<MusterClient>generate(
+                        () -> new GrpcClient(options, loop, random.split(), address -> loop.connect(address, counter)))
+                .limit(count)
+                .toList();
+        registrations = new AtomicReferenceArray<>(count);
+    }
+
+    @Override
+    public CompletableFuture<?> write(int client) {
+        Registration registration = registrations.get(client);
+        if (registration != null) {
+            return registration.updateAsync(
+                    InstanceUpdate.none().metadata(Map.of("written", Long.toString(System.nanoTime()))));
+        }
+        int number = first + client;
+        return clients.get(client)
+                .registerAsync(ServiceInstance.of(Clients.service(number), "i-" + number)
+                        .endpoint("grpc", "10.0.0.1", 8080))
+                .thenAccept(registered -> registrations.set(client, registered));
+    }
+
+    @Override
+    public int repeatedAttempts() {
+        return failedStreams.get();
+    }
+
+    @Override
+    public void close() {
+        clients.parallelStream().forEach(MusterClient::close);
+    }
+
+    /** Counts the streams of sessions that end before a node has accepted them. */
+    private record FailedStreams(AtomicInteger count) implements ClientInterceptor {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            ClientCall<Q, A> call = next.newCall(method, options);
+            if (!method.getFullMethodName().equals(SessionsGrpc.getOpenMethod().getFullMethodName())) {
+                return call;
+            }
+            return new ForwardingClientCall.SimpleForwardingClientCall<>(call) {
+                @Override
+                public void start(Listener<A> listener, Metadata headers) {
+                    super.start(new Attempt<>(listener, count), headers);
+                }
+            };
+        }
+    }
+
+    private static final class Attempt<A> extends ForwardingClientCallListener.SimpleForwardingClientCallListener<A> {
+        private final AtomicInteger failed;
+        private boolean accepted;
+
+        private Attempt(ClientCall.Listener<A> listener, AtomicInteger failed) {
+            super(listener);
+            this.failed = failed;
+        }
+
+        @Override
+        public void onMessage(A message) {
+            accepted |= message instanceof EncodedServerFrame frame && frame.hasHello();
+            super.onMessage(message);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            if (!accepted) {
+                failed.incrementAndGet();
+            }
+            super.onClose(status, trailers);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bench.system;
+
+import com.google.gson.Gson;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A process of a {@link Crowd}. It reads one {@link Order} from each line of a connection, and answers with the number of failed
+ * attempts. It ends with the connection.
+ */
+public final class CrowdMember {
+    /** The kinds of {@link Wave}. */
+    enum Order {
+        GRADUAL,
+        SUDDEN
+    }
+
+    private CrowdMember() {}
+
+    /** The arguments: the port of the crowd, class and JSON of the factory, the number of the first client, and how many. */
+    public static void main(String[] arguments) {
+        int exitCode = 1;
+        try {
+            // Closes only with the process, so that the log is complete when the crowd notices a failure.
+            Socket crowd = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0]));
+            Clients.Factory factory = new Gson()
+                    .fromJson(arguments[2], Class.forName(arguments[1]).asSubclass(Clients.Factory.class));
+            int count = Integer.parseInt(arguments[4]);
+            serve(crowd, factory.create(Integer.parseInt(arguments[3]), count), count);
+            exitCode = 0;
+        } catch (Exception e) {
+            e.printStackTrace();
+        } finally {
+            // The threads of the clients would keep the process alive.
+            System.exit(exitCode);
+        }
+    }
+
+    private static void serve(Socket crowd, Clients clients, int count) throws Exception {
+        BufferedReader orders =
+                new BufferedReader(new InputStreamReader(crowd.getInputStream(), StandardCharsets.US_ASCII));
+        for (String line = orders.readLine(); line != null; line = orders.readLine()) {
+            int failures = switch (Order.valueOf(line)) {
+                case GRADUAL -> Wave.gradual(clients, count);
+                case SUDDEN -> Wave.sudden(clients, count);
+            };
+            crowd.getOutputStream().write((failures + "\n").getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bench.workload;
+
+import dev.muster.bench.muster.JavaClients;
+import dev.muster.bench.muster.MusterCluster;
+import dev.muster.bench.report.Figure;
+import dev.muster.bench.report.Figures;
+import dev.muster.bench.system.Cluster;
+import dev.muster.bench.system.Crowd;
+import dev.muster.bench.system.Node;
+import dev.muster.bench.system.Waiting;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * Checks that Java clients with the default ttl survive a restart of all nodes on a busy machine: no lease ends, and the first
+ * leader stays. Measures the time from the start of the nodes until each client has an acknowledged write.
+ */
+final class StormSuite implements Suite {
+    /** A lease that was last renewed during the storm has ended by then. */
+    private static final Duration AFTERMATH = JavaClients.TTL.multipliedBy(3).dividedBy(2);
+
+    private final int count;
+
+    StormSuite(int count) {
+        this.count = count;
+    }
+
+    @Override
+    public List<String> workloads() {
+        return List.of("storm of " + count + " Java clients beside a busy loop");
+    }
+
+    @Override
+    public List<Cluster.Kind> kinds() {
+        return List.of(MusterCluster.KIND);
+    }
+
+    @Override
+    public Duration length(Scale scale) {
+        return AFTERMATH.plusSeconds(15 + count / 100);
+    }
+
+    /** All sessions move to the leader. */
+    @Override
+    public int connections() {
+        return count;
+    }
+
+    @Override
+    public void run(Trial trial) throws Exception {
+        try (MusterCluster cluster = (MusterCluster) trial.start();
+                Crowd crowd = Crowd.join(cluster.javaClients(), count, trial.folder())) {
+            // Clients have processors of their own in a fleet. Here, their attempts at closed ports would starve the
+            // starting nodes.
+            for (Node process : crowd.processes()) {
+                process.pause();
+            }
+            cluster.kill();
+            Thread busyLoop = new Thread(StormSuite::spin, "busy loop");
+            busyLoop.setDaemon(true);
+            busyLoop.start();
+            try {
+                storm(trial, cluster, crowd);
+            } finally {
+                busyLoop.interrupt();
+            }
+            cluster.kill();
+        }
+    }
+
+    private void storm(Trial trial, MusterCluster cluster, Crowd crowd) throws Exception {
+        long start = System.nanoTime();
+        cluster.restart();
+        CpuUsage cpu = CpuUsage.start(cluster, crowd);
+        Waiting.until(
+                "all nodes listen",
+                Cluster.START_TIMEOUT,
+                () -> IntStream.range(0, cluster.nodes().size()).allMatch(cluster::listens));
+        long listening = System.nanoTime();
+        crowd.startWrites();
+        for (Node process : crowd.processes()) {
+            process.resume();
+        }
+        int failures = crowd.awaitWrites();
+        long end = System.nanoTime();
+        Figures figures = cpu.addTotalsTo(
+                Figures.of(Figure.SECONDS, (end - start) / 1e9).and(Figure.LISTENING_SECONDS, (end - listening) / 1e9),
+                count);
+
+        TimeUnit.NANOSECONDS.sleep(AFTERMATH.toNanos());
+        long ended = cluster.metric("muster_leases_expired_total").stream()
+                .mapToLong(Long::longValue)
+                .sum();
+        long changes = Collections.max(cluster.metric("muster_raft_leader_changes_total"));
+        trial.report(
+                workloads().get(0),
+                figures.and(Figure.ENDED_LEASES, ended)
+                        .and(Figure.LEADER_CHANGES, changes)
+                        .and(Figure.FAILURES, failures));
+        if (ended != 0 || changes != 0) {
+            throw new IllegalStateException(ended + " leases ended and the leader changed " + changes
+                    + " times (expected: 0 and 0); the logs of the nodes are in " + trial.folder()
+                    + " until the next step");
+        }
+    }
+
+    private static void spin() {
+        while (!Thread.currentThread().isInterrupted()) {
+            Thread.onSpinWait();
+        }
+    }
+}
