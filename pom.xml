@@ -521,6 +521,7 @@
         <module>integrations/tests/bridge-spring-2-clients</module>
         <module>integrations/tests/bridge-spring-clients</module>
         <module>integrations/tests/bridge-spring-4-clients</module>
+        <module>integrations/tests/bridge-orbitz-client</module>
         <module>examples</module>
       </modules>
     </profile>

@@ -9,6 +9,7 @@ import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 final class ConsulClientsTest {
     private static final int HTTP_PORT_OFFSET = 2;
+    private static final Path ORBITZ = Path.of("..", "integrations", "tests", "bridge-orbitz-client", "target");
     private static final Pattern TARGET = Pattern.compile("\"scrapeUrl\":\"http://([^/]+)/");
 
     @Test
@@ -93,6 +95,42 @@ final class ConsulClientsTest {
         web.close();
         clients.forEach(client -> client.awaitForgotten("web/10.0.0.6:80"));
         awaitTargets(vmagent, "10.0.0.5:8080");
+    }
+
+    @Test
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
+    void theClientOfOrbitzReadsAHostNameThatDoesNotResolve(TestCluster cluster) throws IOException {
+        MusterClient muster = cluster.client();
+        muster.register(ServiceInstance.of("orders", "o1").endpoint("http", "10.0.0.5", 8080));
+        Registration named = muster.register(ServiceInstance.of("orders", "o2").endpoint("http", "o2.invalid", 8080));
+        Path hosts = Files.writeString(cluster.folder().resolve("hosts"), "127.0.0.1 localhost\n");
+
+        ForeignProgram orbitz = cluster.closedWithCluster(ForeignProgram.start(
+                cluster.folder(),
+                "orbitz",
+                List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djdk.net.hosts.file=" + hosts,
+                        "-cp",
+                        ORBITZ.resolve("classes") + File.pathSeparator + Files.readString(ORBITZ.resolve("run.classpath")),
+                        "dev.muster.bridge.orbitz.ReadingApplication",
+                        "http://127.0.0.1:" + (cluster.awaitLeader().port() + HTTP_PORT_OFFSET),
+                        "orders")));
+
+        orbitz.awaitPrinted(Pattern.quote("""
+                agent in dc1
+                data centers [dc1]
+                peers 3
+                nodes 2
+                catalog 2
+                checks 2
+                healthy orders/10.0.0.5:8080 orders/o2.invalid:8080
+                """));
+        orbitz.awaitKnown(List.of("orders/10.0.0.5:8080", "orders/o2.invalid:8080"));
+        named.close();
+        orbitz.awaitForgotten("o2.invalid", List.of("orders/10.0.0.5:8080"));
     }
 
     private static void awaitTargets(int port, String... addresses) {
