@@ -114,7 +114,9 @@ final class ConsulClientsTest {
                         "-XX:TieredStopAtLevel=1",
                         "-Djdk.net.hosts.file=" + hosts,
                         "-cp",
-                        ORBITZ.resolve("classes") + File.pathSeparator + Files.readString(ORBITZ.resolve("run.classpath")),
+                        ORBITZ.resolve("classes")
+                                + File.pathSeparator
+                                + Files.readString(ORBITZ.resolve("run.classpath")),
                         "dev.muster.bridge.orbitz.ReadingApplication",
                         "http://127.0.0.1:" + (cluster.awaitLeader().port() + HTTP_PORT_OFFSET),
                         "orders")));

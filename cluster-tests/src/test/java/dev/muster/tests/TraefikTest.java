@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Registration;
@@ -75,7 +76,7 @@ final class TraefikTest {
         awaitAnswers(orders, Map.of("o1", 16, "o2", 4));
         second.update(InstanceUpdate.none().weight(300));
         awaitAnswers(orders, Map.of("o1", 5, "o2", 15));
-        second.update(InstanceUpdate.none().weight(0));
+        second.update(InstanceUpdate.none().status(InstanceStatus.DRAINING));
         awaitAnswers(orders, Map.of("o1", REQUESTS));
     }
 
@@ -107,7 +108,8 @@ final class TraefikTest {
                     endpoint: {address: "127.0.0.1:%d"}
                     watch: true
                     defaultRule: "Path(`/{{ .Name }}`)"
-                """.formatted(cluster.sparePort(), cluster.node(1).port() + HTTP_PORT_OFFSET));
+                """.formatted(
+                        cluster.sparePort(), cluster.node(1).port() + HTTP_PORT_OFFSET));
         cluster.closedWithCluster(
                 ForeignProgram.start(cluster.folder(), "traefik", List.of("traefik", "--configFile=" + settings)));
         return URI.create("http://127.0.0.1:" + cluster.sparePort());
@@ -123,7 +125,8 @@ final class TraefikTest {
                     for (int i = 0; i < REQUESTS; i++) {
                         HttpResponse<Void> response =
                                 HTTP.send(HttpRequest.newBuilder(route).build(), BodyHandlers.discarding());
-                        String answer = response.headers().firstValue("server").orElse("status " + response.statusCode());
+                        String answer =
+                                response.headers().firstValue("server").orElse("status " + response.statusCode());
                         answers.merge(answer, 1, Integer::sum);
                     }
                     assertThat(answers).isEqualTo(expected);
