@@ -5,6 +5,7 @@
 #   benchmarks/compare.sh --quick
 # Prints at the start how long it takes. docs/PERFORMANCE.md describes the workloads. All JVMs use the JDK in JAVA_HOME.
 # Its default is the newest installed JDK, as for the launcher. BENCH_HEAP is the maximum heap of each server (2g).
+# BENCH_PREVIOUS is an unpacked distribution that --previous uses instead of building one.
 set -euo pipefail
 cd -- "$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")/.."
 
@@ -20,7 +21,19 @@ unset "${!MUSTER_@}" JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS
 echo "Building" >&2
 ./mvnw --quiet -Pbenchmarks -DskipTests --projects benchmarks/suite,benchmarks/eureka --also-make package >&2
 distributions=("$PWD"/deploy/target/muster-*/)
-if has --previous; then
+if has --previous && [[ ${BENCH_PREVIOUS:-} ]]; then
+  if [[ ! -x $BENCH_PREVIOUS/bin/muster ]]; then
+    echo "BENCH_PREVIOUS: $BENCH_PREVIOUS (expected: the absolute path of a distribution, with bin/muster)" >&2
+    exit 3
+  fi
+  # A copy, because the archive is written into the distribution.
+  previous=$folder/previous
+  rm -rf "$previous"
+  mkdir -p "$previous"
+  cp -R "$BENCH_PREVIOUS"/{bin,conf,lib} "$previous"
+  chmod -R u+w "$previous"
+  distributions+=("$previous/")
+elif has --previous; then
   echo "Building the previous release, unless it exists already" >&2
   previous=$(cluster-tests/previous-release.sh)
   distributions+=("$previous/")

@@ -4,8 +4,12 @@ package dev.muster.bench;
 import dev.muster.bench.muster.MusterCluster;
 import dev.muster.bench.report.Charts;
 import dev.muster.bench.report.Measurement;
+import dev.muster.bench.report.Ratios;
 import dev.muster.bench.report.Report;
+import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.Node;
+import dev.muster.bench.workload.FleetRows;
+import dev.muster.bench.workload.Rehearsal;
 import dev.muster.bench.workload.Trial;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Measures Muster, its previous release and other systems, each on new clusters. Prints a table of medians, and writes
@@ -22,9 +28,11 @@ public final class Compare {
     private final Options options;
     private final Plan plan;
     private final Progress progress;
+    private final Map<String, String> versions;
     private final List<String> failed = new ArrayList<>();
 
-    private Compare(Options options, Plan plan, Progress progress) {
+    private Compare(Options options, Plan plan, Map<String, String> versions, Progress progress) {
+        this.versions = versions;
         this.options = options;
         this.plan = plan;
         this.progress = progress;
@@ -48,7 +56,12 @@ public final class Compare {
             System.exit(3);
         }
         Files.createDirectories(options.folder());
-        Compare compare = new Compare(options, plan, Progress.of(options.folder(), identity(options, plan)));
+        Map<String, String> versions = new TreeMap<>();
+        for (Cluster.Kind kind : plan.kinds()) {
+            versions.put(kind.title(), kind.version());
+        }
+        Compare compare =
+                new Compare(options, plan, versions, Progress.of(options.folder(), identity(options, plan, versions)));
         compare.printDuration();
         if (!options.dryRun()) {
             compare.run();
@@ -57,41 +70,79 @@ public final class Compare {
     }
 
     /** Everything that influences the results except the machine. */
-    private static String identity(Options options, Plan plan) {
+    private static String identity(Options options, Plan plan, Map<String, String> versions) {
         return String.join(
                 "\n",
                 options.scale().toString(),
                 options.workloads().toString(),
                 plan.steps().stream().map(Plan.Step::name).toList().toString(),
+                Boolean.toString(options.fleet()),
+                versions.toString(),
                 Node.HEAP,
                 Runtime.version().toString(),
                 System.getProperty("bench.builds", ""));
     }
 
     private void printDuration() {
-        List<Plan.Step> left =
-                plan.steps().stream().filter(step -> !progress.isDone(step)).toList();
+        List<Plan.Step> left = stepsLeft();
         int done = plan.steps().size() - left.size();
         if (done > 0) {
             System.err.printf(
                     "Goes on with the same run: %d of %d steps are done%n",
                     done, plan.steps().size());
         }
+        Duration rehearsals = Rehearsal.length(options.scale())
+                .plus(Plan.CLUSTER_OVERHEAD)
+                .multipliedBy(toRehearse().size());
         Duration length =
-                left.stream().map(step -> step.length(options.scale())).reduce(Duration.ZERO, Duration::plus);
+                left.stream().map(step -> step.length(options.scale())).reduce(rehearsals, Duration::plus);
         long minutes = length.plusSeconds(59).toMinutes();
         System.err.printf("%d steps, about %d h %02d min%n", left.size(), minutes / 60, minutes % 60);
     }
 
+    private List<Plan.Step> stepsLeft() {
+        return plan.steps().stream().filter(step -> !progress.isDone(step)).toList();
+    }
+
+    private List<Cluster.Kind> toRehearse() {
+        if (Rehearsal.length(options.scale()).isZero()) {
+            return List.of();
+        }
+        return stepsLeft().stream()
+                .filter(step -> step.suite().hasLoadInThisProcess())
+                .map(Plan.Step::kind)
+                .distinct()
+                .filter(Rehearsal.KINDS::contains)
+                .toList();
+    }
+
+    private Trial trial(Cluster.Kind kind, int round, List<Measurement> results) {
+        Path folder = options.folder();
+        return new Trial(
+                kind,
+                options.scale(),
+                round,
+                folder.resolve("cluster"),
+                folder.resolve("threads"),
+                options::wants,
+                results::add);
+    }
+
     private void run() throws Exception {
-        for (Plan.Step step : plan.steps()) {
-            if (!progress.isDone(step)) {
-                run(step);
-            }
+        for (Cluster.Kind kind : toRehearse()) {
+            System.err.println("Warming up the clients of " + kind.title());
+            Rehearsal.run(trial(kind, 0, new ArrayList<>()));
+        }
+        for (Plan.Step step : stepsLeft()) {
+            run(step);
         }
         Report report = report();
         Charts.write(report, options.folder());
+        System.out.println(report.setup());
         System.out.print(report.table());
+        if (options.fleet()) {
+            System.out.print(Ratios.table(report, FleetRows.comparisons(options.scale())));
+        }
         if (failed.isEmpty()) {
             progress.clear();
         } else {
@@ -102,18 +153,9 @@ public final class Compare {
 
     /** Runs one step. If it fails, the run continues with the next step, and the failure is printed at the end. */
     private void run(Plan.Step step) throws InterruptedException, IOException {
-        Path folder = options.folder().resolve("cluster");
         List<Measurement> results = new ArrayList<>();
         try {
-            step.suite()
-                    .run(new Trial(
-                            step.kind(),
-                            options.scale(),
-                            step.round(),
-                            folder,
-                            options.folder().resolve("threads"),
-                            options::wants,
-                            results::add));
+            step.suite().run(trial(step.kind(), step.round(), results));
             progress.done(step, results);
         } catch (InterruptedException e) {
             throw e;
@@ -125,6 +167,6 @@ public final class Compare {
     }
 
     private Report report() {
-        return new Report(MusterCluster.KIND.title(), progress.results(plan));
+        return new Report(MusterCluster.KIND.title(), versions, progress.results(plan));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bench;
 
+import dev.muster.bench.workload.FleetRows;
 import dev.muster.bench.workload.Scale;
 import dev.muster.bench.workload.Suite;
 import java.nio.file.Path;
@@ -15,14 +16,16 @@ record Options(
         Scale scale,
         List<String> workloads,
         List<String> systems,
+        boolean fleet,
         boolean previous,
         boolean dryRun,
         @Nullable Path charts,
         Path folder) {
     private static final String USAGE = """
-            usage: compare.sh [--quick] [--smoke] [--warm-up S] [--rounds N] [--faults N] [--only WORK] [--system NAME]
-                              [--clients N] [--previous] [--dry-run]
+            usage: compare.sh [--fleet] [--quick] [--smoke] [--warm-up S] [--rounds N] [--faults N] [--clients N]
+                              [--only WORK] [--system NAME] [--previous] [--dry-run]
 
+              --fleet        the workloads that fleets feel, on one cluster for each system, with a table of ratios
               --quick        two rounds, 10 seconds of warm-up, and three workloads unless --only selects others: less
                              than ten minutes
               --smoke        one round, no warm-up, one second each: tests the benchmark, its figures mean nothing
@@ -32,7 +35,7 @@ record Options(
               --clients N    clients that return (5000), that storm (10000), and that stay connected (20000)
               --only WORK    only the workload with this name, or all whose names contain it; can be repeated
               --system NAME  only this system; can be repeated
-              --previous     also the previous release of Muster, built from the git history
+              --previous     also the previous release of Muster, built from the git history or taken from BENCH_PREVIOUS
               --dry-run      only prints how long the run would take
               --works        prints the names of all workloads
               --charts FILE  only draws the charts of this results file again
@@ -46,6 +49,7 @@ record Options(
     static Options parse(String[] arguments, Path folder) {
         Scale scale = Scale.FULL;
         boolean quick = false;
+        boolean fleet = false;
         boolean previous = false;
         boolean dryRun = false;
         List<String> workloads = new ArrayList<>();
@@ -59,6 +63,7 @@ record Options(
                     scale = Scale.QUICK;
                     quick = true;
                 }
+                case "--fleet" -> fleet = true;
                 case "--smoke" -> scale = Scale.SMOKE;
                 case "--warm-up" -> scale = scale.warmUp(Duration.ofSeconds(number(word, words)));
                 case "--rounds" -> scale = scale.rounds(number(word, words));
@@ -79,11 +84,11 @@ record Options(
                 }
             }
         }
-        if (quick && workloads.isEmpty()) {
+        if (quick && !fleet && workloads.isEmpty()) {
             workloads.addAll(QUICK_WORKLOADS);
         }
-        Options options =
-                new Options(scale, List.copyOf(workloads), List.copyOf(systems), previous, dryRun, charts, folder);
+        Options options = new Options(
+                scale, List.copyOf(workloads), List.copyOf(systems), fleet, previous, dryRun, charts, folder);
         options.checkWorkloads();
         return options;
     }
@@ -96,8 +101,11 @@ record Options(
 
     private void checkWorkloads() {
         for (String text : workloads) {
-            if (names(scale).stream().noneMatch(workload -> workload.contains(text))) {
-                System.err.println("--only: no workload has " + text + " in its name (--works prints all names)");
+            if (suites().stream()
+                    .flatMap(suite -> suite.workloads().stream())
+                    .noneMatch(workload -> workload.contains(text))) {
+                System.err.println("--only: no workload" + (fleet ? " of --fleet" : "") + " has " + text
+                        + " in its name (--works prints all names)");
                 System.exit(3);
             }
         }
@@ -120,6 +128,11 @@ record Options(
             System.exit(3);
         }
         return words.next();
+    }
+
+    /** The suites among which {@code --only} selects. */
+    List<Suite> suites() {
+        return fleet ? FleetRows.suites(scale, this::wants) : Suite.all(scale);
     }
 
     /** Whether at least one workload of the suite is selected. */

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 record Plan(List<Step> steps) {
     /** The time for the start and the end of a cluster. */
-    private static final Duration CLUSTER_OVERHEAD = Duration.ofSeconds(10);
+    static final Duration CLUSTER_OVERHEAD = Duration.ofSeconds(10);
 
     /** One suite on one system in one round. */
     record Step(Suite suite, Cluster.Kind kind, int round) {
@@ -27,14 +27,13 @@ record Plan(List<Step> steps) {
         }
 
         Duration length(Scale scale) {
-            return suite.length(scale).plus(CLUSTER_OVERHEAD);
+            return suite.length(scale, kind).plus(CLUSTER_OVERHEAD);
         }
     }
 
     /** Creates the plan. Prints the systems that are not available on this machine to standard error. */
     static Plan of(Options options) {
-        List<Suite> suites =
-                Suite.all(options.scale()).stream().filter(options::wants).toList();
+        List<Suite> suites = options.suites().stream().filter(options::wants).toList();
         suites.stream()
                 .flatMap(suite -> kinds(suite, options))
                 .distinct()
@@ -51,6 +50,11 @@ record Plan(List<Step> steps) {
             }
         }
         return new Plan(List.copyOf(steps));
+    }
+
+    /** The systems of the steps. */
+    List<Cluster.Kind> kinds() {
+        return steps.stream().map(Step::kind).distinct().toList();
     }
 
     /** Why this machine cannot run the plan, one line for each suite; empty if it can. */

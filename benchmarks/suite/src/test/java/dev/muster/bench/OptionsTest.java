@@ -3,6 +3,9 @@ package dev.muster.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.bench.muster.MusterCluster;
+import dev.muster.bench.report.Comparison;
+import dev.muster.bench.workload.FleetRows;
 import dev.muster.bench.workload.Scale;
 import dev.muster.bench.workload.Suite;
 import java.nio.file.Path;
@@ -37,9 +40,36 @@ final class OptionsTest {
         assertThat(workloads("--quick", "--only", "gap at kill")).containsExactly("gap at kill -9 of the leader");
     }
 
+    @ParameterizedTest
+    @MethodSource("scales")
+    void fleetMeasuresExactlyWhatItCompares(Scale scale) {
+        assertThat(FleetRows.suites(scale, workload -> true).stream().flatMap(suite -> suite.workloads().stream()))
+                .containsExactlyInAnyOrderElementsOf(FleetRows.comparisons(scale).stream()
+                        .map(Comparison::workload)
+                        .distinct()
+                        .toList());
+    }
+
+    @Test
+    void partOfTheFleetRunsOnlyOnTheSystemsThatItNeeds() {
+        Options options = Options.parse(new String[] {"--fleet", "--only", "gap at"}, Path.of("."));
+
+        assertThat(options.suites().stream().filter(options::wants))
+                .singleElement()
+                .satisfies(suite -> {
+                    assertThat(suite.workloads()).containsExactly("gap at kill -9 of the leader");
+                    assertThat(suite.kinds()).containsExactly(MusterCluster.KIND);
+                });
+    }
+
+    @Test
+    void numberOfClientsAppliesToAllWorksWithManyConnections() {
+        assertThat(workloads("--clients", "77", "--only", "77")).hasSize(4);
+    }
+
     private static Stream<String> workloads(String... arguments) {
         Options options = Options.parse(arguments, Path.of("."));
-        return Suite.all(options.scale()).stream()
+        return options.suites().stream()
                 .flatMap(suite -> suite.workloads().stream())
                 .filter(options::wants);
     }

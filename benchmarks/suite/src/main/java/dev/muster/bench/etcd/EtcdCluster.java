@@ -18,6 +18,7 @@ import dev.muster.bench.system.Watches;
 import dev.muster.support.FreePorts;
 import io.grpc.ManagedChannel;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +46,12 @@ public final class EtcdCluster implements Cluster {
     private record EtcdKind(String title, List<String> flags) implements Kind {
         @Override
         public @Nullable String missing() {
-            return program().isPresent() ? null : "there is no etcd on the PATH (Debian package etcd-server)";
+            return program("etcd").isPresent() ? null : "there is no etcd on the PATH (Debian package etcd-server)";
+        }
+
+        @Override
+        public String version() throws IOException, InterruptedException {
+            return Node.version(program("etcd").orElseThrow().toString());
         }
 
         @Override
@@ -54,9 +60,9 @@ public final class EtcdCluster implements Cluster {
         }
     }
 
-    private static Optional<Path> program() {
+    private static Optional<Path> program(String name) {
         return Stream.of(System.getenv().getOrDefault("PATH", "/usr/bin").split(File.pathSeparator))
-                .map(folder -> Path.of(folder, "etcd"))
+                .map(folder -> Path.of(folder, name))
                 .filter(Files::isExecutable)
                 .findFirst();
     }
@@ -68,7 +74,7 @@ public final class EtcdCluster implements Cluster {
             String client = "http://127.0.0.1:" + port(node);
             String peer = "http://127.0.0.1:" + (port(node) + 1);
             List<String> command = new ArrayList<>(List.of(
-                    program().orElseThrow().toString(),
+                    program("etcd").orElseThrow().toString(),
                     "--name=" + name,
                     "--data-dir=" + folder.resolve(name),
                     "--listen-client-urls=" + client,
@@ -126,8 +132,9 @@ public final class EtcdCluster implements Cluster {
     }
 
     @Override
-    public Clients clients(int count) {
-        return new EtcdClients(count, client -> port(client % Ports.NODES));
+    public Clients.Factory clients(Clients.Habit habit) {
+        return new EtcdClients.Factory(
+                Ports.nodes().stream().map(EtcdCluster::port).toList(), habit);
     }
 
     @Override
@@ -136,8 +143,8 @@ public final class EtcdCluster implements Cluster {
     }
 
     @Override
-    public Watches watches() throws Exception {
-        return new EtcdWatches(port(leader()));
+    public Watches watches(int node) {
+        return new EtcdWatches(port(node));
     }
 
     @Override
@@ -148,6 +155,21 @@ public final class EtcdCluster implements Cluster {
     @Override
     public LockClient lockClient(int node) {
         return new EtcdLockClient(port(node));
+    }
+
+    @Override
+    public List<String> lookupCommand(String service) {
+        return List.of(
+                program("etcdctl").orElseThrow().toString(),
+                "--endpoints=" + Ports.joined(node -> "127.0.0.1:" + port(node)),
+                "get",
+                "--prefix",
+                Etcd.rangeStart(service).toStringUtf8());
+    }
+
+    /** Whether the command line of etcd is installed. */
+    public static boolean hasCommand() {
+        return program("etcdctl").isPresent();
     }
 
     /** The Java clients of etcd have no cache. */

@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,13 @@ public final class EurekaCluster implements Cluster {
         @Override
         public @Nullable String missing() {
             return null;
+        }
+
+        @Override
+        public String version() {
+            Matcher jar =
+                    Pattern.compile("eureka-core-([0-9.]+)\\.jar").matcher(System.getProperty("eureka.classpath", ""));
+            return jar.find() ? jar.group(1) : "unknown";
         }
 
         @Override
@@ -114,7 +123,7 @@ public final class EurekaCluster implements Cluster {
     }
 
     @Override
-    public Clients clients(int count) {
+    public Clients.Factory clients(Clients.Habit habit) {
         throw new UnsupportedOperationException(UNSUPPORTED);
     }
 
@@ -124,7 +133,7 @@ public final class EurekaCluster implements Cluster {
     }
 
     @Override
-    public Watches watches() {
+    public Watches watches(int node) {
         throw new UnsupportedOperationException(UNSUPPORTED);
     }
 

@@ -95,6 +95,10 @@ public final class JavaClients implements Clients {
                 .thenAccept(registered -> registrations.set(client, registered));
     }
 
+    /** The client does that by itself. */
+    @Override
+    public void renew(int client) {}
+
     @Override
     public int repeatedAttempts() {
         return failedStreams.get();

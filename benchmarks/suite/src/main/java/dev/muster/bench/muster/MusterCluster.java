@@ -60,6 +60,7 @@ public final class MusterCluster implements Cluster {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
+    private final String launcher;
     private final List<Node> nodes = new ArrayList<>();
     private final List<ManagedChannel> admin = new ArrayList<>();
 
@@ -76,12 +77,18 @@ public final class MusterCluster implements Cluster {
         }
 
         @Override
+        public String version() throws IOException, InterruptedException {
+            return Node.version(System.getProperty(launcher));
+        }
+
+        @Override
         public Cluster start(Path folder) throws Exception {
             return Cluster.awaitReady(new MusterCluster(folder, System.getProperty(launcher), size, settings));
         }
     }
 
     private MusterCluster(Path folder, String launcher, int size, List<String> settings) throws Exception {
+        this.launcher = launcher;
         String peers = IntStream.range(0, size)
                 .mapToObj(i -> "n" + (i + 1) + "=" + address(i))
                 .collect(Collectors.joining(","));
@@ -158,15 +165,17 @@ public final class MusterCluster implements Cluster {
     }
 
     @Override
-    public Clients clients(int count) {
-        return new MusterClients(count, client -> Ports.of(BASE, client % nodes.size()));
+    public Clients.Factory clients(Clients.Habit habit) {
+        return new MusterClients.Factory(
+                IntStream.range(0, nodes.size())
+                        .mapToObj(node -> Ports.of(BASE, node))
+                        .toList(),
+                habit);
     }
 
     /** Returns a factory of Java clients that know all nodes. */
     public Clients.Factory javaClients() {
-        return new JavaClients.Factory(IntStream.range(0, nodes.size())
-                .mapToObj(MusterCluster::address)
-                .toList());
+        return new JavaClients.Factory(addresses());
     }
 
     /** Whether the node accepts connections of clients, ready or not. */
@@ -203,8 +212,8 @@ public final class MusterCluster implements Cluster {
     }
 
     @Override
-    public Watches watches() throws Exception {
-        return new MusterWatches(Ports.of(BASE, leader()));
+    public Watches watches(int node) {
+        return new MusterWatches(Ports.of(BASE, node));
     }
 
     @Override
@@ -215,6 +224,15 @@ public final class MusterCluster implements Cluster {
     @Override
     public LockClient lockClient(int node) {
         return new MusterLockClient(clientOf(IntStream.of(node)));
+    }
+
+    @Override
+    public List<String> lookupCommand(String service) {
+        return List.of(launcher, "services", "get", "--endpoints=" + String.join(",", addresses()), service);
+    }
+
+    private List<String> addresses() {
+        return IntStream.range(0, nodes.size()).mapToObj(MusterCluster::address).toList();
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.google.gson.GsonBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -13,7 +14,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All measurements of a run, and the machine. Formats them as a table of medians, and stores them in a file. Immutable.
@@ -26,17 +29,28 @@ public final class Report {
     private final String ownTitle;
     private final Content content;
 
-    /** The content of the file. */
-    private record Content(String java, int processors, String kernel, List<Measurement> measured) {}
+    /** The content of the file. Files of earlier releases have no versions. */
+    private record Content(
+            String java,
+            int processors,
+            String kernel,
+            @Nullable Map<String, String> versions,
+            List<Measurement> measured) {}
 
     /** Creates a report of measurements on this machine. Other systems are compared with the one of this title. */
     public Report(String ownTitle, List<Measurement> measured) {
+        this(ownTitle, Map.of(), measured);
+    }
+
+    /** Like {@link #Report(String, List)}, with the version of each system by its title. */
+    public Report(String ownTitle, Map<String, String> versions, List<Measurement> measured) {
         this(
                 ownTitle,
                 new Content(
                         Runtime.version().toString(),
                         Runtime.getRuntime().availableProcessors(),
                         System.getProperty("os.version"),
+                        new TreeMap<>(versions),
                         List.copyOf(measured)));
     }
 
@@ -106,6 +120,18 @@ public final class Report {
         return text.toString();
     }
 
+    /** Names the systems with their versions, and the machine, in one line. */
+    public String setup() {
+        List<String> parts = new ArrayList<>();
+        Map<String, String> versions = content.versions();
+        if (versions != null) {
+            versions.forEach((system, version) -> parts.add(system + " " + version));
+        }
+        parts.add("Java " + content.java());
+        parts.add(content.processors() + " processors");
+        return String.join("; ", parts);
+    }
+
     /** The figures that were measured on at least one system. */
     private List<Figure> columns(String workload) {
         return summaries(workload).stream()
@@ -146,6 +172,16 @@ public final class Report {
     record Summary(String system, List<Measurement> runs) {
         Set<Figure> figures() {
             return runs.get(0).figures().keySet();
+        }
+
+        List<Integer> rounds() {
+            return runs.stream().map(Measurement::round).distinct().toList();
+        }
+
+        /** The measurements of one of the {@link #rounds}. */
+        Summary of(int round) {
+            return new Summary(
+                    system, runs.stream().filter(run -> run.round() == round).toList());
         }
 
         /** The figure by which systems are compared. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bench.system;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Many clients, each with connections, a session or lease, and an instance of its own. They share a few threads. Thread-safe. */
@@ -8,9 +9,20 @@ public interface Clients extends AutoCloseable {
     /** How many clients have their instances in the same service. */
     int OF_SERVICE = 10;
 
+    /** How often a client renews its lease: a third of the longest session of ZooKeeper. */
+    Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
+
     /** The service of the client with this number. */
     static String service(int number) {
         return "clients-" + number / OF_SERVICE;
+    }
+
+    /** What a client does. */
+    enum Habit {
+        /** It only writes. */
+        WRITING,
+        /** It also watches the service of its instance. A write completes only when the watch is active. */
+        WATCHING
     }
 
     /** Creates the clients of a running cluster. Implementations are records, which reach other processes as JSON. */
@@ -32,6 +44,9 @@ public interface Clients extends AutoCloseable {
      * @param client the index of the client among these, from 0
      */
     CompletableFuture<?> write(int client);
+
+    /** Renews the lease of a client if it is connected, and does not wait for the answer. */
+    void renew(int client);
 
     /** The number of failed attempts to connect that did not fail a write, because the clients repeated them. */
     default int repeatedAttempts() {

@@ -23,6 +23,9 @@ public interface Cluster extends AutoCloseable {
         @Nullable
         String missing();
 
+        /** The release of the system. Only if it is not {@link #missing}. */
+        String version() throws IOException, InterruptedException;
+
         /** Starts all nodes in an empty folder and waits until they are ready. */
         Cluster start(Path folder) throws Exception;
     }
@@ -74,14 +77,14 @@ public interface Cluster extends AutoCloseable {
         return connect();
     }
 
-    /** Creates clients without connecting them. */
-    Clients clients(int count) throws Exception;
+    /** Returns a factory of clients that speak the protocol directly, each to one node, and to all nodes in turn. */
+    Clients.Factory clients(Clients.Habit habit) throws Exception;
 
     /** Creates a client that continues after the failure of a node. */
     RetryingWriter writer() throws Exception;
 
-    /** Creates watches at the current leader. */
-    Watches watches() throws Exception;
+    /** Creates watches at this node. */
+    Watches watches(int node) throws Exception;
 
     /** Creates leases at the current leader. */
     Leases leases() throws Exception;
@@ -89,6 +92,11 @@ public interface Cluster extends AutoCloseable {
     /** Creates a client for locks that has the address of this node only. */
     default LockClient lockClient(int node) {
         throw new UnsupportedOperationException("this system has no locks");
+    }
+
+    /** The command line that prints the instances of a service, with a linearizable read. */
+    default List<String> lookupCommand(String service) {
+        throw new UnsupportedOperationException("this system has no command for lookups");
     }
 
     /** The address for clients of Eureka at each node, with a slash at the end. */

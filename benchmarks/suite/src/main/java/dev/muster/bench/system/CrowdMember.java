@@ -7,6 +7,9 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A process of a {@link Crowd}. It reads one {@link Order} from each line of a connection, and answers with the number of failed
@@ -40,7 +43,17 @@ public final class CrowdMember {
         }
     }
 
+    /** Renews the leases of all clients, evenly distributed over the interval, until the process ends. */
+    private static void startRenewals(Clients clients, int count) {
+        AtomicLong turns = new AtomicLong();
+        long step = Clients.RENEWAL_INTERVAL.toNanos() / Math.max(1, count);
+        var unused = Executors.newSingleThreadScheduledExecutor()
+                .scheduleAtFixedRate(
+                        () -> clients.renew((int) (turns.getAndIncrement() % count)), step, step, TimeUnit.NANOSECONDS);
+    }
+
     private static void serve(Socket crowd, Clients clients, int count) throws Exception {
+        startRenewals(clients, count);
         BufferedReader orders =
                 new BufferedReader(new InputStreamReader(crowd.getInputStream(), StandardCharsets.US_ASCII));
         for (String line = orders.readLine(); line != null; line = orders.readLine()) {

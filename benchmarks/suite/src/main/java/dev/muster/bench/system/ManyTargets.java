@@ -2,20 +2,26 @@
 package dev.muster.bench.system;
 
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Function;
 
-/** Distributes operations evenly over several clients. Thread-safe. */
+/**
+ * Gives each operation to the client that got the latest answer, among those without an operation in flight. In a closed loop, a
+ * client thus starts its next operation itself, and needs no other thread for that. Thread-safe.
+ */
 public final class ManyTargets implements Target {
     private final List<Target> all;
-    private final AtomicInteger next = new AtomicInteger();
+    private final Deque<Target> idle;
 
-    private ManyTargets(List<Target> all) {
+    ManyTargets(List<Target> all) {
         this.all = all;
+        this.idle = new ConcurrentLinkedDeque<>(all);
     }
 
-    /** Connects this number of clients. */
+    /** Connects this number of clients. It is also the most operations that may be in flight. */
     public static Target connect(Cluster cluster, int count) throws Exception {
         List<Target> all = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -24,28 +30,33 @@ public final class ManyTargets implements Target {
         return new ManyTargets(all);
     }
 
-    private Target next() {
-        return all.get(Math.floorMod(next.getAndIncrement(), all.size()));
+    private <T> CompletableFuture<T> start(Function<Target, CompletableFuture<T>> operation) {
+        Target client = idle.pollFirst();
+        if (client == null) {
+            throw new IllegalStateException(
+                    "more than " + all.size() + " operations in flight (expected: one for each client)");
+        }
+        return operation.apply(client).whenComplete((result, failure) -> idle.addFirst(client));
     }
 
     @Override
     public CompletableFuture<?> register(String service, String id, byte[] payload) {
-        return next().register(service, id, payload);
+        return start(client -> client.register(service, id, payload));
     }
 
     @Override
     public CompletableFuture<?> update(String service, String id, byte[] payload) {
-        return next().update(service, id, payload);
+        return start(client -> client.update(service, id, payload));
     }
 
     @Override
     public CompletableFuture<?> lookupOne(String service, String id) {
-        return next().lookupOne(service, id);
+        return start(client -> client.lookupOne(service, id));
     }
 
     @Override
     public CompletableFuture<Integer> lookupService(String service) {
-        return next().lookupService(service);
+        return start(client -> client.lookupService(service));
     }
 
     @Override

@@ -23,6 +23,8 @@ public final class Node {
     private static final Pattern HISTOGRAM_LINE =
             Pattern.compile("(?m)^ *[0-9]+: +[0-9]+ +(?<bytes>[0-9]+) +(?<type>\\S+)");
 
+    private static final Pattern VERSION = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+");
+
     private final String name;
     private final List<String> command;
     private final Map<String, String> environment;
@@ -97,13 +99,24 @@ public final class Node {
         run(List.of("/bin/kill", "-" + name, Long.toString(process.pid())));
     }
 
-    private static String run(List<String> arguments) throws IOException, InterruptedException {
+    /** Runs a command to its end, and returns its output. Throws if it fails. */
+    public static String run(List<String> arguments) throws IOException, InterruptedException {
         Process child = new ProcessBuilder(arguments).redirectErrorStream(true).start();
         String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (child.waitFor() != 0) {
             throw new IOException(arguments + " ended with " + child.exitValue() + ": " + output);
         }
         return output;
+    }
+
+    /** Returns the first version number that a program prints for {@code --version}. */
+    public static String version(String program) throws IOException, InterruptedException {
+        String output = run(List.of(program, "--version"));
+        Matcher number = VERSION.matcher(output);
+        if (!number.find()) {
+            throw new IOException(program + " --version prints no version: " + output);
+        }
+        return number.group();
     }
 
     /** Sends SIGTERM, and SIGKILL if the process does not end in time. */

@@ -11,10 +11,10 @@ public interface Target extends AutoCloseable {
     /** Replaces the data of a registered instance. Completes when a quorum has it on disk. */
     CompletableFuture<?> update(String service, String id, byte[] payload);
 
-    /** Reads one instance, linearizable. */
+    /** Reads one instance, with the strongest consistency that the system offers. */
     CompletableFuture<?> lookupOne(String service, String id);
 
-    /** Reads all instances of a service with their data, linearizable. Returns their number. */
+    /** Reads all instances of a service with their data, like {@link #lookupOne}. Returns their number. */
     CompletableFuture<Integer> lookupService(String service);
 
     @Override

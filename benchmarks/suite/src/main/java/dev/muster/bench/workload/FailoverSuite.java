@@ -18,7 +18,7 @@ import java.util.List;
  * acknowledged writes around the failure, with one write in flight. Before each failure, all nodes are ready and have
  * been under load.
  */
-final class FailoverSuite implements Suite {
+final class FailoverSuite implements ShareableSuite {
     private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(3);
     /** How long the writer runs before each failure, and after the first write that succeeds again. */
     private static final Duration STEADY_TIME = Duration.ofSeconds(3);
@@ -74,16 +74,14 @@ final class FailoverSuite implements Suite {
     }
 
     @Override
-    public void run(Trial trial) throws Exception {
-        try (Cluster cluster = trial.start()) {
-            try (Target target = cluster.connect()) {
-                WARM_UP.fill(target);
-                trial.warmUp(target, WARM_UP);
-            }
-            try (SteadyWriter writer = SteadyWriter.start(cluster.writer())) {
-                for (int i = 0; i < trial.scale().faultsPerRound(); i++) {
-                    trial.report(fault.workload, Figures.of(Figure.GAP_MILLIS, gap(fault, cluster, writer)));
-                }
+    public void measure(Trial trial, Cluster cluster) throws Exception {
+        try (Target target = cluster.connect()) {
+            WARM_UP.fill(target);
+            trial.warmUp(target, WARM_UP);
+        }
+        try (SteadyWriter writer = SteadyWriter.start(cluster.writer())) {
+            for (int i = 0; i < trial.scale().faultsPerRound(); i++) {
+                trial.report(fault.workload, Figures.of(Figure.GAP_MILLIS, gap(fault, cluster, writer)));
             }
         }
     }

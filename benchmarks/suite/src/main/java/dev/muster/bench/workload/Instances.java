@@ -91,6 +91,13 @@ record Instances(String service, int services, int count) {
         fill(target, 0, count);
     }
 
+    /** Like {@link #fill(Target)}, with at most so many registrations in flight. */
+    void fill(Target target, int inFlight) throws InterruptedException {
+        for (int from = 0; from < count; from += inFlight) {
+            fill(target, from, Math.min(count, from + inFlight));
+        }
+    }
+
     /**
      * Registers the instances from one number (inclusive) to another (exclusive).
      *

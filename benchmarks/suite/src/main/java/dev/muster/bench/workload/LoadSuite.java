@@ -20,18 +20,16 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /**
- * Measures throughput and latency of registrations and linearizable lookups with a fixed number of requests in flight.
+ * Measures throughput and latency of registrations and consistent lookups with a fixed number of requests in flight.
  */
-final class LoadSuite implements Suite {
+final class LoadSuite implements ShareableSuite {
     /** With less load, a JVM does not compile all hot methods during the warm-up. */
     private static final int MIN_LOAD = 64;
     /** Bounded, because all instances must fit into a registry with the default limits. */
     private static final int MAX_NEW_IN_WARM_UP = 300_000;
 
-    /** The service for lookups, and the services for registrations. */
+    /** The service for lookups. */
     private static final Instances READ = Instances.ofOne("read", 100);
-
-    private static final Instances WRITTEN = new Instances("load", 200, Integer.MAX_VALUE);
 
     private static final List<Workload> WORKLOADS = List.of(
             new Workload("register, 1 in flight", 1, Operation.REGISTER),
@@ -85,11 +83,10 @@ final class LoadSuite implements Suite {
     }
 
     @Override
-    public void run(Trial trial) throws Exception {
+    public void measure(Trial trial, Cluster cluster) throws Exception {
         AtomicLong numbers = new AtomicLong();
-        try (Cluster cluster = trial.start();
-                Target target = workload.connect(cluster)) {
-            READ.fill(target);
+        try (Target target = workload.connect(cluster)) {
+            READ.fill(target, workload.clients() == 1 ? READ.count() : workload.clients());
             if (workload.inFlight() < MIN_LOAD) {
                 workload.warmUp(target, MIN_LOAD, trial.scale(), numbers);
             }
@@ -111,7 +108,17 @@ final class LoadSuite implements Suite {
     }
 
     /** A kind of operation, the number of requests in flight, and the number of clients that send them. */
-    private record Workload(String name, int inFlight, Operation operation, int clients) {
+    private record Workload(String name, int inFlight, Operation operation, int clients, Instances written) {
+        /** The keys of etcd outlive their client, so workloads that may share a cluster register in different services. */
+        Workload(String name, int inFlight, Operation operation, int clients) {
+            this(
+                    name,
+                    inFlight,
+                    operation,
+                    clients,
+                    new Instances("load-" + clients + "-" + inFlight, 200, Integer.MAX_VALUE));
+        }
+
         Workload(String name, int inFlight, Operation operation) {
             this(name, inFlight, operation, 1);
         }
@@ -129,13 +136,13 @@ final class LoadSuite implements Suite {
 
         ClosedLoop.Result run(Target target, Duration time, AtomicLong numbers) throws InterruptedException {
             return ClosedLoop.run(
-                    inFlight, time, numbers, operations(target, number -> WRITTEN.register(target, number)));
+                    inFlight, time, numbers, operations(target, number -> written.register(target, number)));
         }
 
         /** Mostly changes registered instances, because a minute of registrations alone would fill the registry. */
-        private static CompletableFuture<?> registerSome(Target target, long number) {
+        private CompletableFuture<?> registerSome(Target target, long number) {
             return number % 8 == 0 && number / 8 < MAX_NEW_IN_WARM_UP
-                    ? WRITTEN.register(target, number)
+                    ? written.register(target, number)
                     : READ.update(target, number);
         }
 

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * Measures how often a lock changes hands, how evenly its contenders win, and what a hand-over costs the servers. Each workload has
  * new clients and a new lock.
  */
-final class LockSuite implements Suite {
+final class LockSuite implements ShareableSuite {
     /** The workloads with waiters have the same clients, so that only the length of the queue differs. */
     private static final int SHARED_CLIENTS = 10;
 
@@ -71,25 +71,23 @@ final class LockSuite implements Suite {
     }
 
     @Override
-    public void run(Trial trial) throws Exception {
+    public void measure(Trial trial, Cluster cluster) throws Exception {
         Scale scale = trial.scale();
-        try (Cluster cluster = trial.start()) {
-            if (!scale.warmUp().isZero()) {
-                contend(cluster, WARM_UP, "warm-up", contest -> contest.warmUp(scale.warmUp()));
-            }
-            for (Workload workload : WORKLOADS) {
-                if (trial.wants(workload.name())) {
-                    contend(
-                            cluster,
-                            workload,
-                            "lock-" + workload.contenders(),
-                            contest -> trial.report(workload.name(), measure(cluster, contest, scale.time())));
-                }
+        if (!scale.warmUp().isZero()) {
+            contend(cluster, WARM_UP, "warm-up", contest -> contest.warmUp(scale.warmUp()));
+        }
+        for (Workload workload : WORKLOADS) {
+            if (trial.wants(workload.name())) {
+                contend(
+                        cluster,
+                        workload,
+                        "lock-" + workload.contenders(),
+                        contest -> trial.report(workload.name(), count(cluster, contest, scale.time())));
             }
         }
     }
 
-    private static Figures measure(Cluster cluster, Contest contest, Duration time) throws InterruptedException {
+    private static Figures count(Cluster cluster, Contest contest, Duration time) throws InterruptedException {
         contest.warmUp(SETTLING);
         CpuUsage cpu = CpuUsage.start(cluster);
         Wins wins = contest.measure(time);

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Measures the CPU time of the servers at fixed rates of changes, with three and with five nodes. */
-final class RateSuite implements Suite {
+final class RateSuite implements ShareableSuite {
     /** Low enough for all systems. */
     private static final List<Integer> RATES = List.of(5_000, 1_000, 100);
 
@@ -44,20 +44,21 @@ final class RateSuite implements Suite {
     }
 
     @Override
-    public void run(Trial trial) throws Exception {
-        try (Cluster cluster = trial.start();
-                Target target = cluster.connect()) {
+    public void measure(Trial trial, Cluster cluster) throws Exception {
+        try (Target target = cluster.connect()) {
             CHANGED.fill(target);
             trial.warmUp(target, CHANGED, rate);
+            Duration time = trial.scale().time().multipliedBy(2);
             CpuUsage cpu = CpuUsage.start(cluster);
-            OpenLoop.Result result =
-                    OpenLoop.run(rate, trial.scale().time().multipliedBy(2), number -> CHANGED.update(target, number));
+            OpenLoop.Result result = OpenLoop.run(rate, time, number -> CHANGED.update(target, number));
             trial.report(
                     workloads().get(0),
-                    Figures.of(Figure.SERVER_CPU_PER_MINUTE, cpu.serversPerMinute())
-                            .and(Figure.P50_MILLIS, result.p50Millis())
-                            .and(Figure.P99_MILLIS, result.p99Millis())
-                            .and(Figure.OPERATIONS_PER_SECOND, result.perSecond()));
+                    cpu.profile(
+                            Figures.of(Figure.SERVER_CPU_PER_MINUTE, cpu.serversPerMinute())
+                                    .and(Figure.P50_MILLIS, result.p50Millis())
+                                    .and(Figure.P99_MILLIS, result.p99Millis())
+                                    .and(Figure.OPERATIONS_PER_SECOND, result.perSecond()),
+                            rate * time.toSeconds()));
         }
     }
 }

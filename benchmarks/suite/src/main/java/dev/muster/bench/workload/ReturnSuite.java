@@ -11,6 +11,8 @@ import dev.muster.bench.system.Wave;
 import dev.muster.bench.zookeeper.ZooKeeperCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /**
  * Measures how long many clients need to return after all nodes were killed, from the start of the nodes. When these serve, the
@@ -46,20 +48,32 @@ final class ReturnSuite implements Suite {
     @Override
     public void run(Trial trial) throws Exception {
         try (Cluster cluster = trial.start();
-                Clients clients = cluster.clients(count)) {
-            var unusedFailures = Wave.gradual(clients, count);
-            cluster.kill();
-            long start = System.nanoTime();
-            cluster.restart();
-            var unused = Cluster.awaitReady(cluster);
-            CpuUsage cpu = CpuUsage.start(cluster);
-            long serving = System.nanoTime();
-            int failures = Wave.sudden(clients, count);
-            long end = System.nanoTime();
-            Figures figures =
-                    Figures.of(Figure.SECONDS, (end - start) / 1e9).and(Figure.SERVING_SECONDS, (end - serving) / 1e9);
-            trial.report(workloads().get(0), cpu.addTotalsTo(figures, count).and(Figure.FAILURES, failures));
+                Clients clients = cluster.clients(Clients.Habit.WRITING).create(0, count)) {
+            var unused = Wave.gradual(clients, count);
+            trial.report(
+                    workloads().get(0),
+                    restart(cluster, count, () -> CpuUsage.start(cluster), () -> Wave.sudden(clients, count)));
             cluster.kill();
         }
+    }
+
+    /**
+     * Kills and starts all nodes, and measures the return of the clients. The CPU time counts from when the nodes serve.
+     *
+     * @param wave lets all clients write, and returns the number of failed attempts
+     */
+    static Figures restart(Cluster cluster, int count, Supplier<CpuUsage> usage, Callable<Integer> wave)
+            throws Exception {
+        cluster.kill();
+        long start = System.nanoTime();
+        cluster.restart();
+        var unused = Cluster.awaitReady(cluster);
+        CpuUsage cpu = usage.get();
+        long serving = System.nanoTime();
+        int failures = wave.call();
+        long end = System.nanoTime();
+        Figures figures =
+                Figures.of(Figure.SECONDS, (end - start) / 1e9).and(Figure.SERVING_SECONDS, (end - serving) / 1e9);
+        return cpu.addTotalsTo(figures, count).and(Figure.FAILURES, failures);
     }
 }

@@ -51,6 +51,11 @@ final class StormSuite implements Suite {
     }
 
     @Override
+    public boolean hasLoadInThisProcess() {
+        return false;
+    }
+
+    @Override
     public void run(Trial trial) throws Exception {
         try (MusterCluster cluster = (MusterCluster) trial.start();
                 Crowd crowd = Crowd.join(cluster.javaClients(), count, trial.folder())) {

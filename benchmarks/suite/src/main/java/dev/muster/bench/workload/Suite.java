@@ -17,11 +17,14 @@ public interface Suite {
                         LoadSuite.all(),
                         List.of(
                                 new StartSuite(),
-                                new ReturnSuite(scale.clients().returning()),
-                                new StormSuite(scale.clients().storming())),
+                                new ReturnSuite(scale.clients().returning())),
+                        List.of(
+                                new StormSuite(scale.clients().storming()),
+                                new ConnectedSuite(scale.clients().connected())),
                         DisconnectSuite.all(scale),
                         List.of(FailoverSuite.kills(), FailoverSuite.pauses()),
                         WatchSuite.all(scale),
+                        List.of(new NodeDelaySuite()),
                         LeaseSuite.all(scale),
                         List.of(new LockSuite()),
                         List.of(new EurekaClientsSuite()),
@@ -30,7 +33,8 @@ public interface Suite {
                         List.of(new CacheSuite(scale.services())),
                         SizeSuite.all(scale),
                         FleetSuite.all(scale),
-                        RateSuite.all())
+                        RateSuite.all(),
+                        List.of(new IdleSuite(), new CommandSuite()))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -44,9 +48,19 @@ public interface Suite {
     /** Estimates the duration of all workloads for one system in one round, without start and end of the cluster. */
     Duration length(Scale scale);
 
+    /** Like {@link #length(Scale)}, for suites in which the systems run different workloads. */
+    default Duration length(Scale scale, Cluster.Kind kind) {
+        return length(scale);
+    }
+
     /** The most connections of one process, if they may exceed the limits of a machine. */
     default int connections() {
         return 0;
+    }
+
+    /** Whether this process generates the load, and so has to be warm. */
+    default boolean hasLoadInThisProcess() {
+        return true;
     }
 
     /** Measures the selected workloads. */

@@ -55,6 +55,11 @@ public record Trial(
         }
     }
 
+    /** Returns a copy with another scale and selection. */
+    Trial with(Scale newScale, Predicate<String> newWants) {
+        return new Trial(kind, newScale, round, folder, profiles, newWants, results);
+    }
+
     boolean wants(String workload) {
         return wants.test(workload);
     }

@@ -21,16 +21,16 @@ import java.util.stream.Stream;
  * a watcher with their own revision; merged events count once. At a fixed rate, the result is the delay from the start
  * of a write to its event.
  */
-final class WatchSuite implements Suite {
+final class WatchSuite implements ShareableSuite {
     private static final int WRITES_IN_FLIGHT = 16;
-    private static final int CHANGES_PER_SECOND = 20;
+    static final int CHANGES_PER_SECOND = 20;
     /** The number of connections in the variant in which watchers share connections. */
     private static final int SHARED_CONNECTIONS = 4;
 
     /** The number of threads that read events. A single thread would be slower than the servers. */
     private static final int READERS = Runtime.getRuntime().availableProcessors();
 
-    private static final Duration QUIET_TIME = Duration.ofSeconds(1);
+    static final Duration QUIET_TIME = Duration.ofSeconds(1);
     private static final Instances WATCHED = Instances.ofOne("watched", 500);
 
     /** How fast the instances change. */
@@ -97,12 +97,11 @@ final class WatchSuite implements Suite {
     }
 
     @Override
-    public void run(Trial trial) throws Exception {
+    public void measure(Trial trial, Cluster cluster) throws Exception {
         Scale scale = trial.scale();
-        try (Cluster cluster = trial.start();
-                Target target = cluster.connect()) {
+        try (Target target = cluster.connect()) {
             WATCHED.fill(target);
-            Watches watches = cluster.watches();
+            Watches watches = cluster.watches(cluster.leader());
             if (variant.shares() && !watches.sharesConnections()) {
                 return;
             }

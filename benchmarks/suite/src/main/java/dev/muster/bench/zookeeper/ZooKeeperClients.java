@@ -16,15 +16,18 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.jute.BinaryInputArchive;
+import org.apache.jute.Record;
+import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.proto.AddWatchRequest;
 import org.apache.zookeeper.proto.ConnectRequest;
 import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.CreateRequest;
@@ -35,8 +38,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Clients with a session and an ephemeral node each. They continue their sessions after a lost connection. */
 final class ZooKeeperClients implements Clients {
-    /** The parent of all nodes. It must exist. */
-    static final String PARENT = "/clients";
+    // The xids of the requests.
+    private static final int WRITE = 1;
+    private static final int PARENT = 2;
+    private static final int WATCH = 3;
 
     private static final int TTL_MILLIS = 90_000;
     private static final int MAX_FRAME_BYTES = 1 << 20;
@@ -46,10 +51,21 @@ final class ZooKeeperClients implements Clients {
     private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Client> clients;
 
-    /** Creates clients without connecting them. {@code port} returns the port of the node for a client. */
-    ZooKeeperClients(int count, IntUnaryOperator port) {
-        clients = IntStream.range(0, count)
-                .mapToObj(number -> new Client(PARENT + "/i-" + number, port.applyAsInt(number)))
+    private final Habit habit;
+
+    /** Distributes the clients over these ports. */
+    record Factory(List<Integer> ports, Habit habit) implements Clients.Factory {
+        @Override
+        public Clients create(int first, int count) {
+            return new ZooKeeperClients(this, first, count);
+        }
+    }
+
+    private ZooKeeperClients(Factory factory, int first, int count) {
+        habit = factory.habit();
+        clients = IntStream.range(first, first + count)
+                .mapToObj(number -> new Client(
+                        number, factory.ports().get(number % factory.ports().size())))
                 .toList();
     }
 
@@ -61,21 +77,29 @@ final class ZooKeeperClients implements Clients {
     }
 
     @Override
+    public void renew(int client) {
+        thread.execute(clients.get(client)::ping);
+    }
+
+    @Override
     public void close() {
         var unused = thread.shutdownGracefully();
     }
 
     /** A client with at most one write at a time. Confined to the thread. */
     private final class Client {
+        private final String parent;
         private final String path;
         private final int port;
         private ConnectResponse session = new ConnectResponse(0, 0, 0, new byte[16], false);
         private boolean exists;
+        private boolean watches;
         private @Nullable Channel connection;
         private CompletableFuture<Void> answer = new CompletableFuture<>();
 
-        private Client(String path, int port) {
-            this.path = path;
+        private Client(int number, int port) {
+            this.parent = "/" + Clients.service(number);
+            this.path = parent + "/i-" + number;
             this.port = port;
         }
 
@@ -109,29 +133,57 @@ final class ZooKeeperClients implements Clients {
                     });
         }
 
+        /** A node answers the requests of a session in order, so the answer to the write is the last. */
         private void send(Channel channel) {
             try {
-                var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(
-                        exists
-                                ? RawSessions.frame(
-                                        new RequestHeader(1, ZooDefs.OpCode.setData),
-                                        new SetDataRequest(path, DATA, ANY_VERSION))
-                                : RawSessions.frame(
-                                        new RequestHeader(1, ZooDefs.OpCode.create),
-                                        new CreateRequest(
-                                                path,
-                                                DATA,
-                                                ZooDefs.Ids.OPEN_ACL_UNSAFE,
-                                                CreateMode.EPHEMERAL.toFlag()))));
+                if (!exists) {
+                    queue(channel, PARENT, ZooDefs.OpCode.create, create(parent, CreateMode.PERSISTENT));
+                }
+                if (habit == Habit.WATCHING && !watches) {
+                    queue(
+                            channel,
+                            WATCH,
+                            ZooDefs.OpCode.addWatch,
+                            new AddWatchRequest(parent, AddWatchMode.PERSISTENT_RECURSIVE.getMode()));
+                }
+                if (exists) {
+                    queue(channel, WRITE, ZooDefs.OpCode.setData, new SetDataRequest(path, DATA, ANY_VERSION));
+                } else {
+                    queue(channel, WRITE, ZooDefs.OpCode.create, create(path, CreateMode.EPHEMERAL));
+                }
+                channel.flush();
             } catch (IOException e) {
                 answer.completeExceptionally(e);
+            }
+        }
+
+        private static CreateRequest create(String node, CreateMode mode) {
+            return new CreateRequest(node, DATA, ZooDefs.Ids.OPEN_ACL_UNSAFE, mode.toFlag());
+        }
+
+        private static void queue(Channel channel, int xid, int type, Record body) throws IOException {
+            var unused = channel.write(Unpooled.wrappedBuffer(RawSessions.frame(new RequestHeader(xid, type), body)));
+        }
+
+        void ping() {
+            try {
+                if (connection != null) {
+                    var unused = connection.writeAndFlush(Unpooled.wrappedBuffer(
+                            RawSessions.frame(new RequestHeader(RawSessions.PING, ZooDefs.OpCode.ping))));
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
 
         private void answered(int error) {
             if (error == 0) {
                 exists = true;
-                answer.complete(null);
+                if (habit == Habit.WATCHING && !watches) {
+                    answer.completeExceptionally(new IOException("the node has refused the watch of " + parent));
+                } else {
+                    answer.complete(null);
+                }
             } else {
                 exists = error == KeeperException.Code.NODEEXISTS.intValue();
                 answer.completeExceptionally(KeeperException.create(KeeperException.Code.get(error), path));
@@ -156,13 +208,18 @@ final class ZooKeeperClients implements Clients {
                 } else {
                     ReplyHeader header = new ReplyHeader();
                     header.deserialize(archive, "header");
-                    answered(header.getErr());
+                    if (header.getXid() == WATCH) {
+                        watches = header.getErr() == 0;
+                    } else if (header.getXid() == WRITE) {
+                        answered(header.getErr());
+                    }
                 }
             }
 
             @Override
             public void channelInactive(ChannelHandlerContext context) {
                 connection = null;
+                watches = false;
                 answer.completeExceptionally(new IOException("the node closed the connection"));
             }
 

@@ -21,14 +21,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Version;
 import org.apache.zookeeper.Watcher;
-import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ public final class ZooKeeperCluster implements Cluster {
     private static final Pattern ZXID = Pattern.compile("Zxid: 0x([0-9a-f]+)");
 
     private final List<Node> nodes = new ArrayList<>();
+    private final Set<String> existingParents = ConcurrentHashMap.newKeySet();
 
     public static final Kind KIND = new Kind() {
         @Override
@@ -52,6 +54,11 @@ public final class ZooKeeperCluster implements Cluster {
         @Override
         public @Nullable String missing() {
             return null;
+        }
+
+        @Override
+        public String version() {
+            return Version.getVersion().split("-", -1)[0];
         }
 
         @Override
@@ -138,18 +145,13 @@ public final class ZooKeeperCluster implements Cluster {
 
     @Override
     public Target connect() throws Exception {
-        return new ZooKeeperTarget(connect(List.of(port(leader()))));
+        return new ZooKeeperTarget(connect(List.of(port(leader()))), existingParents);
     }
 
     @Override
-    public Clients clients(int count) throws Exception {
-        ZooKeeper keeper = connect(List.of(port(leader())));
-        try {
-            keeper.create(ZooKeeperClients.PARENT, new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-        } finally {
-            keeper.close();
-        }
-        return new ZooKeeperClients(count, client -> port(client % Ports.NODES));
+    public Clients.Factory clients(Clients.Habit habit) {
+        return new ZooKeeperClients.Factory(
+                Ports.nodes().stream().map(ZooKeeperCluster::port).toList(), habit);
     }
 
     @Override
@@ -159,8 +161,8 @@ public final class ZooKeeperCluster implements Cluster {
     }
 
     @Override
-    public Watches watches() throws Exception {
-        return new ZooKeeperWatches(port(leader()));
+    public Watches watches(int node) {
+        return new ZooKeeperWatches(port(node));
     }
 
     @Override

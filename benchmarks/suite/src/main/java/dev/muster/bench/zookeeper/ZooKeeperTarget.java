@@ -14,16 +14,22 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of the leader. It calls sync before each read, which makes the read linearizable. A lookup of a service is
- * getChildren, and then getData for each child.
+ * A client of the leader. It calls sync before each read. That asks no quorum, so the read is not linearizable: a leader
+ * that has been replaced without noticing it answers with old data. A lookup of a service is getChildren, and then getData for each child.
  */
 final class ZooKeeperTarget implements Target {
     private static final int ANY_VERSION = -1;
 
     private final ZooKeeper keeper;
-    private final Set<String> parents = ConcurrentHashMap.newKeySet();
 
-    ZooKeeperTarget(ZooKeeper keeper) {
+    /** The parents that a client of this cluster has seen to exist. */
+    private final Set<String> existingParents;
+
+    /** The parents whose creation this client has requested. Its later requests stand behind that. */
+    private final Set<String> requestedParents = ConcurrentHashMap.newKeySet();
+
+    ZooKeeperTarget(ZooKeeper keeper, Set<String> existingParents) {
+        this.existingParents = existingParents;
         this.keeper = keeper;
     }
 
@@ -31,13 +37,17 @@ final class ZooKeeperTarget implements Target {
     public CompletableFuture<?> register(String service, String id, byte[] payload) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         String parent = "/" + service;
-        if (parents.add(parent)) {
+        if (!existingParents.contains(parent) && requestedParents.add(parent)) {
             keeper.create(
                     parent,
                     new byte[0],
                     ZooDefs.Ids.OPEN_ACL_UNSAFE,
                     CreateMode.PERSISTENT,
-                    (code, path, context, name) -> {},
+                    (code, path, context, name) -> {
+                        if (code == 0 || code == KeeperException.Code.NODEEXISTS.intValue()) {
+                            existingParents.add(parent);
+                        }
+                    },
                     null);
         }
         keeper.create(
