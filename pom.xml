@@ -522,6 +522,7 @@
         <module>integrations/tests/bridge-spring-clients</module>
         <module>integrations/tests/bridge-spring-4-clients</module>
         <module>integrations/tests/bridge-orbitz-client</module>
+        <module>benchmarks/eureka</module>
         <module>examples</module>
       </modules>
     </profile>

@@ -248,6 +248,19 @@
         </dependency>
         <dependency>
           <groupId>dev.muster</groupId>
+          <artifactId>benchmarks-eureka</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.muster</groupId>
           <artifactId>bridge-grpc-client</artifactId>
           <version>${project.version}</version>
           <type>pom</type>

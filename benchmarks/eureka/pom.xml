@@ -11,7 +11,7 @@
 
   <artifactId>benchmarks-eureka</artifactId>
   <name>Muster :: benchmarks :: Eureka server</name>
-  <description>The Eureka server with its own class path, without classes of Muster.</description>
+  <description>The Eureka server with its own class path, without classes of Muster. The cluster tests also compare the bridge with it.</description>
 
   <properties>
     <spring-boot.version>4.2.0</spring-boot.version>
@@ -54,7 +54,7 @@
         <executions>
           <execution>
             <id>run-classpath</id>
-            <phase>package</phase>
+            <phase>process-classes</phase>
             <goals>
               <goal>build-classpath</goal>
             </goals>
