@@ -462,7 +462,7 @@ public final class Validation {
         }
     }
 
-    void instanceId(String field, String id) {
+    public void instanceId(String field, String id) {
         if (level == 1) {
             TextRules.checkName(field, id, Limits.MAX_NAME_CHARS);
         } else {
@@ -470,7 +470,7 @@ public final class Validation {
         }
     }
 
-    void host(String field, String host) {
+    public void host(String field, String host) {
         if (level == 1) {
             TextRules.checkHost(field, host);
         } else {

@@ -102,6 +102,55 @@ final class EurekaBridgeTest {
         assertThat(listed("homePageUrl")).isEqualTo("http://10.0.0.5:8080/");
     }
 
+    @ParameterizedTest
+    @CsvSource({"STARTING, UP, UP", "DOWN, UP, UP", "STARTING, OUT_OF_SERVICE, OUT_OF_SERVICE", "UP, UNKNOWN, DOWN"})
+    void aStatusThatIsSetCountsAtOnce(String reported, String set, String expected) {
+        port.status("POST", APP, instance(reported, 1));
+
+        assertThat(port.status("PUT", INSTANCE + "/status?value=" + set, "")).isEqualTo(200);
+        assertThat(port.status("PUT", INSTANCE + "?status=" + reported + "&lastDirtyTimestamp=1", ""))
+                .isEqualTo(200);
+
+        assertThat(listed("status")).isEqualTo(expected);
+        assertThat(listed("overriddenStatus")).isEqualTo(expected);
+        port.status("DELETE", INSTANCE + "/status", "");
+        assertThat(listed("status")).isEqualTo(reported);
+    }
+
+    @Test
+    void theStatusUpIsRefusedWhileItWouldHaveNoEffect() {
+        port.status("POST", APP, instance("UP", 1));
+        port.status("PATCH", NATIVE, "{\"weight\":0}");
+
+        HttpResponse<String> response = port.send("PUT", INSTANCE + "/status?value=UP", "");
+
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.headers().firstValue(REASON).orElseThrow()).contains("the weight is 0");
+    }
+
+    @Test
+    void aRegistrationThatArrivesLateDoesNotReplaceANewerOne() {
+        port.status("POST", APP, instance("UP", 2));
+
+        assertThat(port.status("POST", APP, instance("STARTING", 1))).isEqualTo(204);
+
+        assertThat(listed("status")).isEqualTo("UP");
+        assertThat(port.status("PUT", INSTANCE + "?lastDirtyTimestamp=2", "")).isEqualTo(200);
+    }
+
+    @Test
+    void anIdThatThisRegistryDoesNotAllowWorksInAllCalls() {
+        String path = APP + "/%5B::1%5D:my%20orders:";
+        assertThat(port.status("POST", APP, instance("UP", 1).replace("h1:orders:8080", "[::1]:my orders:")))
+                .isEqualTo(204);
+
+        assertThat(port.status("PUT", path, "")).isEqualTo(200);
+        assertThat(port.status("PUT", path + "/status?value=DOWN", "")).isEqualTo(200);
+        assertThat(port.json(path).toString()).contains("\"instanceId\":\"[::1]:my orders:\"", "\"status\":\"DOWN\"");
+        assertThat(port.status("DELETE", path, "")).isEqualTo(200);
+        assertThat(port.status("GET", APP, "")).isEqualTo(404);
+    }
+
     private String listed(String field, String... headers) {
         return port.json(INSTANCE, headers)
                 .getAsJsonObject()
@@ -157,7 +206,8 @@ final class EurekaBridgeTest {
         HttpResponse<String> list = port.send("GET", "/eureka/apps", "", "Accept", "*/*");
         assertThat(list.headers().firstValue("content-type")).contains("application/xml");
         assertThat(list.body())
-                .startsWith("<applications><versions__delta>1</versions__delta><apps__hashcode>UP_1_</apps__hashcode>"
+                .matches("<applications><versions__delta>\\d+<.*")
+                .contains("</versions__delta><apps__hashcode>UP_1_</apps__hashcode>"
                         + "<application><name>ORDERS</name><instance><instanceId>h1:orders:8080</instanceId>")
                 .contains("<port enabled=\"true\">8080</port>", "<a_b>&lt;&amp;&gt;</a_b>")
                 .endsWith("</instance></application></applications>");
@@ -296,6 +346,7 @@ final class EurekaBridgeTest {
         port.register("orders/keys", ",\"metadata\":{\"@a b\":\"1\",\"@class\":\"x\",\"$\":\"2\",\"k\":\"\\uffff\"}");
         port.register("orders/types", entry("\"x\":null,\"\":[],\"homePageUrl\":{},\"ipAddr\":null"));
         port.register("orders/texts", entry("\"homePageUrl\":\"\\u0000\",\"lastDirtyTimestamp\":\"soon\""));
+        port.register("orders/nested", entry("\"metadata\":{\"\":\"\\n\",\"$\":\"\\n\"},\"leaseInfo\":[]"));
         port.register("orders/fields", entry("\"app\":\"BILLING\",\"status\":\"GONE\",\"port\":\"none\""));
 
         HttpResponse<String> xml = port.send("GET", "/eureka/apps", "", "Accept", "application/xml");
@@ -303,7 +354,7 @@ final class EurekaBridgeTest {
         Document list = DocumentBuilderFactory.newDefaultInstance()
                 .newDocumentBuilder()
                 .parse(new InputSource(new StringReader(xml.body())));
-        assertThat(list.getElementsByTagName("instance").getLength()).isEqualTo(4);
+        assertThat(list.getElementsByTagName("instance").getLength()).isEqualTo(5);
         assertThat(xml.body()).doesNotContain("<metadata ", "<metadata>2");
         assertThat(port.json("/eureka/apps").toString()).doesNotContain("BILLING", "GONE", "none", "soon");
     }
@@ -367,9 +418,9 @@ final class EurekaBridgeTest {
             A     | {                             | body: "{" (expected: a JSON object: {"instance": {...}})
             A     | {"instance":[]}               | body: "{"instance":[]}" (expected: a JSON object: {"instance": {...}})
             A     | {"instance":{}}               | instance.instanceId: "" (expected: an id that no other instance has)
-            A     | {"instance":{"hostName":"h"}} | port: "none" (expected: a port with "@enabled": "true")
+            A     | {"instance":{"hostName":"h"}} | port: "none" (expected: a port from 1 to 65535)
             A     | {"instance":{"hostName":"h","port":{"$":"x","@enabled":true}}} | port: "x" (expected: a number)
-            A     | {"instance":{"hostName":"h","port":{"$":0,"@enabled":true}}} | endpoints[0].port: 0 (expected: 1 to 65535)
+            A     | {"instance":{"hostName":"h","port":{"$":65536,"@enabled":true}}} | endpoints[0].port: 65536 (expected: 1 to 65535)
             A     | {"instance":{"hostName":"h","port":{"$":1,"@enabled":true},"status":"X"}} \
                   | status: "X" (expected: UP, DOWN, STARTING, OUT_OF_SERVICE or UNKNOWN)
             a%20b | {"instance":{"hostName":"h","port":{"$":1,"@enabled":true}}} \

@@ -53,8 +53,8 @@ enum EurekaForm {
         }
 
         @Override
-        String listStart(String hashCode) {
-            return "{\"applications\":{\"versions__delta\":\"1\",\"apps__hashcode\":\"" + hashCode
+        String listStart(int version, String hashCode) {
+            return "{\"applications\":{\"versions__delta\":\"" + version + "\",\"apps__hashcode\":\"" + hashCode
                     + "\",\"application\":[";
         }
 
@@ -77,7 +77,10 @@ enum EurekaForm {
 
         @Override
         String instance(Instance instance, AccessControl access) {
-            return XmlTree.write("instance", EurekaInstance.write(instance, access));
+            JsonObject written = EurekaInstance.write(instance, access);
+            // The name in the XML of Eureka. Release 0.3.0 had only the other one.
+            written.add("overriddenstatus", written.get("overriddenStatus"));
+            return XmlTree.write("instance", written);
         }
 
         @Override
@@ -93,14 +96,14 @@ enum EurekaForm {
                     .append(EurekaInstance.application(service.service()))
                     .append("</name>");
             for (InstanceRecord instance : service.instances()) {
-                out.append(XmlTree.write("instance", EurekaInstance.write(instance.toInstance(), access)));
+                out.append(instance(instance.toInstance(), access));
             }
             out.append("</application>");
         }
 
         @Override
-        String listStart(String hashCode) {
-            return "<applications><versions__delta>1</versions__delta><apps__hashcode>" + hashCode
+        String listStart(int version, String hashCode) {
+            return "<applications><versions__delta>" + version + "</versions__delta><apps__hashcode>" + hashCode
                     + "</apps__hashcode>";
         }
 
@@ -144,7 +147,7 @@ enum EurekaForm {
     /** Appends an application as a part of a list. */
     abstract void appendApplication(ServiceEntry service, AccessControl access, StringBuilder out);
 
-    abstract String listStart(String hashCode);
+    abstract String listStart(int version, String hashCode);
 
     /** What stands between two applications of a list. */
     abstract String separator();

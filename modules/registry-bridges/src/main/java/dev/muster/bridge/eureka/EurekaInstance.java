@@ -3,14 +3,18 @@ package dev.muster.bridge.eureka;
 
 import com.google.gson.JsonObject;
 import dev.muster.bridge.Instances;
+import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.name.InstanceName;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Converts instances between this registry and Eureka. Stateless. */
 final class EurekaInstance {
@@ -19,30 +23,53 @@ final class EurekaInstance {
 
     private EurekaInstance() {}
 
-    /** Returns the id of an instance that a client sends. */
+    /** Returns the id that an instance which a client sends has in this registry. */
     static String id(PostedFields posted) {
-        return posted.text("instanceId")
-                .or(() -> posted.text("hostName"))
+        return EurekaNames.id(sentId(posted));
+    }
+
+    /** Returns the id that the client uses in its calls. */
+    private static String sentId(PostedFields posted) {
+        return posted.text(EurekaFields.ID)
+                .or(() -> DataCenter.of(posted).machine())
+                .or(() -> posted.text(EurekaFields.HOST))
                 .orElseThrow(() -> Rejection.invalid("instance.instanceId", "", "an id that no other instance has"));
     }
 
     /** Converts an instance that a client sends. {@code override} is the status that an operator has set for it. */
     static Instance read(InstanceName name, PostedFields posted, EurekaStatus override) {
-        EurekaEntry entry = EurekaEntry.of(posted, override);
-        String host = posted.text("hostName").or(() -> posted.text("ipAddr")).orElse("");
+        String host = EurekaNames.host(posted);
+        EurekaFields fields = EurekaFields.of(posted)
+                .withDeviation(EurekaFields.ID, sentId(posted), name.id())
+                .withDeviation(EurekaFields.HOST, posted.text(EurekaFields.HOST).orElse(host), host);
+        EurekaStatus reported = EurekaStatus.parse(posted.text("status").or(() -> Optional.of("UP")));
+        EurekaEntry entry = new EurekaEntry(reported, override, fields);
         Map<String, String> metadata = posted.object("metadata").texts();
-        Instance.Builder instance = Instance.newBuilder()
+        metadata.keySet().removeAll(fields.metadata().keySet());
+        return Instance.newBuilder()
                 .setKey(name.toProto())
+                .addAllEndpoints(endpoints(posted, host))
                 .setStatus(entry.status().toStatus())
-                .setZone(metadata.getOrDefault("zone", ""))
+                .setZone(
+                        metadata.getOrDefault("zone", fields.dataCenter().zone().orElse("")))
                 .putAllMetadata(metadata)
-                .putMetadata(EurekaEntry.METADATA_NAME, entry.toMetadata());
-        posted.port("port").ifPresent(port -> instance.addEndpoints(endpoint(HTTP, host, port)));
-        posted.port("securePort").ifPresent(port -> instance.addEndpoints(endpoint(HTTPS, host, port)));
-        if (instance.getEndpointsCount() == 0) {
-            throw Rejection.invalid("instance.port", "none", "a port with \"@enabled\": \"true\"");
+                .putMetadata(EurekaEntry.METADATA_NAME, entry.toMetadata())
+                .build();
+    }
+
+    /** Without a secure port, clients of Eureka call the other one even if it is not enabled. */
+    private static List<Endpoint> endpoints(PostedFields posted, String host) {
+        Optional<Integer> secure =
+                posted.isEnabled("securePort").orElse(false) ? posted.port("securePort") : Optional.empty();
+        List<Endpoint> endpoints = new ArrayList<>();
+        if (secure.isEmpty() || posted.isEnabled("port").orElse(true)) {
+            posted.port("port").ifPresent(port -> endpoints.add(endpoint(HTTP, host, port)));
         }
-        return instance.build();
+        secure.ifPresent(port -> endpoints.add(endpoint(HTTPS, host, port)));
+        if (endpoints.isEmpty()) {
+            throw Rejection.invalid("instance.port", "none", "a port from 1 to " + Limits.MAX_PORT);
+        }
+        return endpoints;
     }
 
     private static Endpoint endpoint(String protocol, String host, int port) {
@@ -63,11 +90,13 @@ final class EurekaInstance {
     static JsonObject write(Instance instance, AccessControl access) {
         Optional<EurekaEntry> entry = EurekaEntry.of(instance);
         String service = instance.getKey().getService();
+        EurekaFields sent = entry.map(EurekaEntry::fields).orElse(EurekaFields.NONE);
+        EurekaFields fields = access.isOpen() ? sent : sent.withoutOtherVips(service);
         Endpoint main = Instances.mainEndpoint(instance);
         Optional<Endpoint> secure = secureEndpoint(instance, main);
         JsonObject written = new JsonObject();
-        written.addProperty("instanceId", instance.getKey().getId());
-        written.addProperty("hostName", main.getHost());
+        written.addProperty(EurekaFields.ID, instance.getKey().getId());
+        written.addProperty(EurekaFields.HOST, main.getHost());
         written.addProperty("app", application(service));
         written.addProperty("ipAddr", main.getHost());
         written.addProperty("status", EurekaStatus.of(instance).name());
@@ -77,24 +106,30 @@ final class EurekaInstance {
         written.add("port", port(main.getPort(), !main.getProtocol().equals(HTTPS)));
         written.add("securePort", port(secure.map(Endpoint::getPort).orElse(443), secure.isPresent()));
         written.addProperty("countryId", 1);
-        written.add("dataCenterInfo", dataCenter());
-        written.add("metadata", metadata(instance));
-        written.addProperty(EurekaEntry.VIP, service);
-        written.addProperty(EurekaEntry.SECURE_VIP, service);
+        written.add(DataCenter.FIELD, fields.dataCenter().toJson());
+        written.add(EurekaLease.FIELD, fields.lease().toJson(instance.getRegisteredAtMillis()));
+        written.add("metadata", metadata(instance, fields));
+        written.addProperty("isCoordinatingDiscoveryServer", "false");
+        written.addProperty(EurekaFields.VIP, service);
+        written.addProperty(EurekaFields.SECURE_VIP, service);
         // Counts in lists of changes only: add the instance, or replace it.
         written.addProperty("actionType", "MODIFIED");
         String registered = Long.toString(instance.getRegisteredAtMillis());
         written.addProperty("lastUpdatedTimestamp", registered);
         written.addProperty("lastDirtyTimestamp", registered);
-        entry.map(known -> access.isOpen() ? known : known.withoutOtherVips(service))
-                .ifPresent(known -> known.fields().forEach(written::addProperty));
+        if (entry.isEmpty()) {
+            ActuatorUrls.addTo(written, main, instance.getMetadataMap());
+        }
+        fields.texts().forEach(written::addProperty);
         return written;
     }
 
     /** Leaves out the names that stand for attributes and text: clients would take such an entry for the name of a class, or fail. */
-    private static JsonObject metadata(Instance instance) {
+    private static JsonObject metadata(Instance instance, EurekaFields fields) {
+        Map<String, String> all = new TreeMap<>(fields.metadata());
+        all.putAll(Instances.metadata(instance));
         JsonObject written = new JsonObject();
-        Instances.metadata(instance).forEach((name, value) -> {
+        all.forEach((name, value) -> {
             if (XmlTree.isElement(name)) {
                 written.addProperty(name, value);
             }
@@ -115,13 +150,6 @@ final class EurekaInstance {
         JsonObject written = new JsonObject();
         written.addProperty("$", port);
         written.addProperty("@enabled", Boolean.toString(enabled));
-        return written;
-    }
-
-    private static JsonObject dataCenter() {
-        JsonObject written = new JsonObject();
-        written.addProperty("@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo");
-        written.addProperty("name", "MyOwn");
         return written;
     }
 }

@@ -92,7 +92,7 @@ final class EurekaLists {
         EurekaForm form = key.form();
         ByteString.Output compressed = ByteString.newOutput();
         try (Writer out = new OutputStreamWriter(new GZIPOutputStream(compressed), StandardCharsets.UTF_8)) {
-            out.write(form.listStart(hashCode(services)));
+            out.write(form.listStart(version(services, view), hashCode(services)));
             String separator = "";
             for (ServiceEntry service : services) {
                 StringBuilder application = new StringBuilder(separator);
@@ -105,6 +105,20 @@ final class EurekaLists {
             throw new UncheckedIOException(e);
         }
         return compressed.toByteString();
+    }
+
+    /**
+     * Returns a hash of the list. Some clients skip a list of changes whose version and hash code they have seen last. A revision would
+     * miss changes of access, and repeat after a restore.
+     */
+    private static int version(List<ServiceEntry> services, View view) {
+        long sum = view.state().access().isOpen() ? 0 : 1;
+        for (ServiceEntry service : services) {
+            for (InstanceRecord instance : service.unordered()) {
+                sum += instance.fingerprint();
+            }
+        }
+        return Long.hashCode(sum) & Integer.MAX_VALUE;
     }
 
     /** Returns the number of instances for each status, as {@code DOWN_1_UP_2_}. */

@@ -60,6 +60,6 @@ record EurekaPath(String namespace, List<String> segments) {
     }
 
     InstanceName instance() {
-        return new InstanceName(service(), segments.get(2));
+        return new InstanceName(service(), EurekaNames.id(segments.get(2)));
     }
 }

@@ -42,7 +42,7 @@ enum EurekaStatus {
 
     static EurekaStatus parse(Optional<String> text) {
         return Arrays.stream(values())
-                .filter(status -> status.name().equals(text.orElse("")))
+                .filter(status -> status.name().equalsIgnoreCase(text.orElse("")))
                 .findFirst()
                 .orElseThrow(() ->
                         Rejection.invalid("status", text.orElse(""), "UP, DOWN, STARTING, OUT_OF_SERVICE or UNKNOWN"));
@@ -53,6 +53,6 @@ enum EurekaStatus {
      * serve because of an override.
      */
     EurekaStatus with(EurekaStatus override) {
-        return override == UNKNOWN || this == DOWN || this == STARTING ? this : override;
+        return override != UNKNOWN && (this == UP || this == OUT_OF_SERVICE) ? override : this;
     }
 }

@@ -3,7 +3,6 @@ package dev.muster.bridge.eureka;
 
 import com.google.gson.JsonObject;
 import dev.muster.bridge.BridgeCaller;
-import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
@@ -25,7 +24,6 @@ import dev.muster.v1.UpdateRequest;
 import dev.muster.v1.UpdateResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
@@ -33,8 +31,6 @@ import java.util.function.UnaryOperator;
  * are unknown to it: this includes a process that has moved to another client and still has its old id. Thread-safe.
  */
 final class EurekaWrites {
-    private static final int DEFAULT_LEASE_SECONDS = 90;
-
     private final BridgeCaller caller;
 
     EurekaWrites(BridgeCaller caller) {
@@ -44,13 +40,14 @@ final class EurekaWrites {
     /** An instance that this bridge has registered. */
     private record Registered(InstanceRecord record, Instance instance, EurekaEntry entry) {}
 
-    /** Registers an instance, or replaces it. A status and a weight that an operator has set stay. */
+    /** Registers an instance, or replaces it unless it is newer. A status and a weight that an operator has set stay. */
     CompletableFuture<RegisterResponse> register(ServiceName service, JsonObject body) {
         PostedFields posted = new PostedFields(body);
         InstanceName name = new InstanceName(service, EurekaInstance.id(posted));
         authorize(name);
-        GrantLeaseRequest lease =
-                GrantLeaseRequest.newBuilder().setTtlMillis(leaseMillis(posted)).build();
+        GrantLeaseRequest lease = GrantLeaseRequest.newBuilder()
+                .setTtlMillis(EurekaLease.of(posted).ttlMillis())
+                .build();
         // Refuses an invalid instance before anything is written.
         Instance first = EurekaInstance.read(name, posted, EurekaStatus.UNKNOWN);
         return caller.call(LeasesGrpc.getGrantMethod(), lease)
@@ -62,11 +59,16 @@ final class EurekaWrites {
 
     private CompletableFuture<RegisterResponse> replace(Registered before, PostedFields posted, long lease) {
         int weight = before.instance().getWeight();
-        Instance next = EurekaInstance.read(
-                        before.record().key(), posted, before.entry().override())
-                .toBuilder()
-                .setWeight(weight)
-                .build();
+        long changed = EurekaFields.of(posted).lastDirty();
+        // A request that the client has given up can arrive after the next one.
+        boolean isLate = changed != 0 && changed < before.entry().fields().lastDirty();
+        Instance next = isLate
+                ? before.instance()
+                : EurekaInstance.read(
+                                before.record().key(), posted, before.entry().override())
+                        .toBuilder()
+                        .setWeight(weight)
+                        .build();
         return (weight == 0 ? registerWithoutWeight(next, lease) : register(next, lease)).thenApply(registered -> {
             revokeLease(before);
             return registered;
@@ -96,12 +98,6 @@ final class EurekaWrites {
                         .thenApply(updated -> registered));
     }
 
-    private static int leaseMillis(PostedFields posted) {
-        int seconds = posted.object("leaseInfo").number("durationInSecs").orElse(DEFAULT_LEASE_SECONDS);
-        long millis = TimeUnit.SECONDS.toMillis(seconds);
-        return (int) Math.max(Limits.MIN_TTL_MILLIS, Math.min(Limits.MAX_TTL_MILLIS, millis));
-    }
-
     /**
      * Renews the lease of an instance. Fails with NOT_FOUND if the client has to register again: because the instance is unknown,
      * or because its last change has not arrived.
@@ -109,7 +105,7 @@ final class EurekaWrites {
     CompletableFuture<KeepAliveResponse> renew(InstanceName name, long lastDirty) {
         authorize(name);
         Registered known = known(caller.state(), name);
-        if (lastDirty > known.entry().lastDirty()) {
+        if (lastDirty > known.entry().fields().lastDirty()) {
             throw Rejection.notFound(name);
         }
         KeepAliveRequest request =
@@ -143,9 +139,9 @@ final class EurekaWrites {
                         .build());
     }
 
-    /** Sets a status that counts instead of the reported one. */
+    /** Sets a status that counts instead of the reported one. UNKNOWN is DOWN, as in a registration. */
     CompletableFuture<UpdateResponse> override(InstanceName name, EurekaStatus status) {
-        return change(name, entry -> entry.withOverride(status));
+        return change(name, entry -> entry.withOverride(EurekaStatus.of(status.toStatus())));
     }
 
     /** Lets the reported status count again. {@code reported} replaces it if present. */
@@ -159,12 +155,16 @@ final class EurekaWrites {
     private CompletableFuture<UpdateResponse> change(InstanceName name, UnaryOperator<EurekaEntry> change) {
         return newest(name).thenCompose(known -> {
             EurekaEntry changed = change.apply(known.entry());
+            if (changed.override() == EurekaStatus.UP && known.instance().getWeight() == 0) {
+                throw Rejection.invalid(
+                        "status", "UP", "another one while the weight is 0; set a weight with the API of Muster");
+            }
             return caller.call(
                     RegistryGrpc.getUpdateMethod(),
                     UpdateRequest.newBuilder()
                             .setKey(name.toProto())
                             .setExpectedModifyRevision(known.record().modifyRevision())
-                            .setStatus(changed.status().toStatus())
+                            .setStatus(changed.statusAfterChange().toStatus())
                             .setMetadata(Metadata.newBuilder()
                                     .putAllEntries(known.instance().getMetadataMap())
                                     .putEntries(EurekaEntry.METADATA_NAME, changed.toMetadata()))

@@ -14,17 +14,18 @@ record PostedFields(JsonObject object) {
 
     /** Returns the text of a field; empty if it is absent, null or blank. */
     Optional<String> text(String name) {
-        return text(name, object.get(name));
+        return anyText(name).filter(text -> !text.isBlank());
     }
 
-    private static Optional<String> text(String name, JsonElement value) {
+    private Optional<String> anyText(String name) {
+        JsonElement value = object.get(name);
         if (value == null || value.isJsonNull()) {
             return Optional.empty();
         }
         if (!value.isJsonPrimitive()) {
             throw Rejection.invalid("instance." + name, value.toString(), "a text or a number");
         }
-        return Optional.of(value.getAsString()).filter(text -> !text.isBlank());
+        return Optional.of(value.getAsString());
     }
 
     /** Returns an inner object; an empty one if it is absent. */
@@ -33,21 +34,26 @@ record PostedFields(JsonObject object) {
         return new PostedFields(value != null && value.isJsonObject() ? value.getAsJsonObject() : new JsonObject());
     }
 
-    /** Returns a port if the client has enabled it: {@code {"$": 8080, "@enabled": "true"}}. */
+    /** Returns a port, written as {@code {"$": 8080, "@enabled": "true"}} or as a number; empty if it is absent or 0. */
     Optional<Integer> port(String name) {
-        PostedFields port = object(name);
-        return port.text("@enabled").orElse("false").equals("true")
-                ? port.text("$").map(text -> number(name, text))
-                : Optional.empty();
+        Optional<String> port =
+                object.get(name) instanceof JsonObject ? object(name).text("$") : text(name);
+        return port.map(text -> number(name, text)).filter(number -> number != 0);
     }
 
+    /** Returns whether a port is enabled; empty if the client does not say it. */
+    Optional<Boolean> isEnabled(String port) {
+        return object(port).text("@enabled").map(Boolean::valueOf);
+    }
+
+    /** Returns a number without its fraction. */
     Optional<Integer> number(String name) {
         return text(name).map(text -> number(name, text));
     }
 
     private static int number(String name, String text) {
         try {
-            return Integer.parseInt(text);
+            return Integer.parseInt(text.replaceFirst("\\.\\d+$", ""));
         } catch (NumberFormatException e) {
             throw Rejection.invalid("instance." + name, text, "a number");
         }
@@ -64,12 +70,12 @@ record PostedFields(JsonObject object) {
         });
     }
 
-    /** Returns all fields with text. Leaves out type names, which Java clients add. */
+    /** Returns all fields that are not null. Leaves out type names, which Java clients add. */
     Map<String, String> texts() {
         Map<String, String> texts = new TreeMap<>();
         for (String name : object.keySet()) {
             if (name.isEmpty() || name.charAt(0) != ATTRIBUTE) {
-                text(name).ifPresent(text -> texts.put(name, text));
+                anyText(name).ifPresent(text -> texts.put(name, text));
             }
         }
         return texts;

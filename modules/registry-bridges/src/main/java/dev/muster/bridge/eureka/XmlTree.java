@@ -3,6 +3,7 @@ package dev.muster.bridge.eureka;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import dev.muster.core.Rejection;
 import java.io.StringReader;
 import java.util.Map;
@@ -86,6 +87,7 @@ final class XmlTree {
                 case '<' -> out.append("&lt;");
                 case '>' -> out.append("&gt;");
                 case '"' -> out.append("&quot;");
+                case '\t', '\n', '\r' -> out.append("&#").append((int) c).append(';');
                 // XML has no notation for the others.
                 default -> out.append(c >= ' ' && c <= REPLACEMENT ? c : REPLACEMENT);
             }
@@ -133,8 +135,11 @@ final class XmlTree {
         return object;
     }
 
-    /** An element that contains only text is a text. */
+    /** An element that contains only text, or nothing, is a text. */
     private static JsonElement simplified(JsonObject object) {
+        if (object.isEmpty()) {
+            return new JsonPrimitive("");
+        }
         return object.size() == 1 && object.has(TEXT) ? object.get(TEXT) : object;
     }
 

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.eureka;
+
+import com.google.gson.JsonObject;
+import dev.muster.v1.Endpoint;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The URLs that Spring's client of Eureka would register, for an instance of another client. Spring Boot Admin fails for an instance
+ * without them. The starter writes port and path of Actuator into the metadata if they are not the default ones. Stateless.
+ */
+final class ActuatorUrls {
+    private static final Pattern PORT = Pattern.compile("\\d{1,5}");
+    private static final Pattern PATH = Pattern.compile("[\\w.~/-]*");
+    private static final Pattern SLASHES = Pattern.compile("/+");
+
+    private ActuatorUrls() {}
+
+    static void addTo(JsonObject written, Endpoint main, Map<String, String> metadata) {
+        String scheme = main.getProtocol().equals("https") ? "https" : "http";
+        String host = main.getHost().contains(":") ? "[" + main.getHost() + "]" : main.getHost();
+        String server = scheme + "://" + host + ":";
+        String port = valid(metadata, "management.port", PORT).orElse(Integer.toString(main.getPort()));
+        String path = valid(metadata, "management.context-path", PATH).orElse("actuator");
+        String actuator = server + port + SLASHES.matcher("/" + path + "/").replaceAll("/");
+        written.addProperty("homePageUrl", server + main.getPort() + "/");
+        written.addProperty("statusPageUrl", actuator + "info");
+        written.addProperty("healthCheckUrl", actuator + "health");
+    }
+
+    private static Optional<String> valid(Map<String, String> metadata, String name, Pattern form) {
+        return Optional.ofNullable(metadata.get(name)).filter(form.asMatchPredicate());
+    }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.eureka;
+
+import com.google.gson.JsonObject;
+import java.util.Optional;
+
+/**
+ * Where an instance runs. Of the many facts about a machine at Amazon, it has those that clients use to find and select instances.
+ * Immutable.
+ */
+record DataCenter(boolean isAmazon, Optional<String> machine, Optional<String> zone) {
+    static final String FIELD = "dataCenterInfo";
+    static final DataCenter OWN = new DataCenter(false, Optional.empty(), Optional.empty());
+
+    private static final String AMAZON = "Amazon";
+    private static final String MACHINE = "instance-id";
+    private static final String ZONE = "availability-zone";
+
+    static DataCenter of(PostedFields instance) {
+        PostedFields info = instance.object(FIELD);
+        PostedFields metadata = info.object("metadata");
+        return info.text("name").orElse("").equals(AMAZON)
+                ? new DataCenter(true, metadata.text(MACHINE), metadata.text(ZONE))
+                : OWN;
+    }
+
+    /** Java clients load the class that is named here, so its name never comes from a client. */
+    JsonObject toJson() {
+        JsonObject info = new JsonObject();
+        info.addProperty(
+                "@class", "com.netflix.appinfo." + (isAmazon ? "AmazonInfo" : "InstanceInfo$DefaultDataCenterInfo"));
+        info.addProperty("name", isAmazon ? AMAZON : "MyOwn");
+        if (isAmazon) {
+            JsonObject metadata = new JsonObject();
+            machine.ifPresent(id -> metadata.addProperty(MACHINE, id));
+            zone.ifPresent(name -> metadata.addProperty(ZONE, name));
+            info.add("metadata", metadata);
+        }
+        return info;
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.eureka;
+
+import com.google.gson.JsonObject;
+import dev.muster.core.Limits;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The times that a client announces for its lease, in seconds. Immutable.
+ *
+ * @param interval the time between two heartbeats
+ */
+record EurekaLease(int duration, int interval) {
+    static final String FIELD = "leaseInfo";
+    static final EurekaLease DEFAULT = new EurekaLease(90, 30);
+
+    private static final String DURATION = "durationInSecs";
+    private static final String INTERVAL = "renewalIntervalInSecs";
+
+    /** Clients send 0 for a time that is not set. */
+    static EurekaLease of(PostedFields instance) {
+        PostedFields lease = instance.object(FIELD);
+        return new EurekaLease(
+                lease.number(DURATION).filter(seconds -> seconds > 0).orElse(DEFAULT.duration),
+                lease.number(INTERVAL).filter(seconds -> seconds > 0).orElse(DEFAULT.interval));
+    }
+
+    /**
+     * Returns the TTL in this registry. Eureka waits for twice the duration, so there are clients whose heartbeats are too rare for
+     * the duration itself. They get two intervals, but not more than Eureka gives them.
+     */
+    int ttlMillis() {
+        long seconds = Math.max(duration, 2L * Math.min(interval, duration));
+        return (int) Math.min(Limits.MAX_TTL_MILLIS, TimeUnit.SECONDS.toMillis(seconds));
+    }
+
+    JsonObject toJson() {
+        JsonObject lease = new JsonObject();
+        lease.addProperty(INTERVAL, interval);
+        lease.addProperty(DURATION, duration);
+        return lease;
+    }
+
+    /** Returns the lease as a list shows it. Only the leader knows of heartbeats, so the last renewal is the registration. */
+    JsonObject toJson(long registeredAtMillis) {
+        JsonObject lease = toJson();
+        lease.addProperty("registrationTimestamp", registeredAtMillis);
+        lease.addProperty("lastRenewalTimestamp", registeredAtMillis);
+        lease.addProperty("evictionTimestamp", 0);
+        lease.addProperty("serviceUpTimestamp", registeredAtMillis);
+        return lease;
+    }
+}
