@@ -129,6 +129,15 @@ final class EurekaBridgeTest {
     }
 
     @Test
+    void endingAnOverrideThatDoesNotExistChangesNothing() {
+        port.status("POST", APP, instance("DOWN", 1));
+
+        assertThat(port.status("DELETE", INSTANCE + "/status?value=UP", "")).isEqualTo(200);
+
+        assertThat(listed("status")).isEqualTo("DOWN");
+    }
+
+    @Test
     void aRegistrationThatArrivesLateDoesNotReplaceANewerOne() {
         port.status("POST", APP, instance("UP", 2));
 

@@ -52,10 +52,6 @@ record EurekaEntry(EurekaStatus reported, EurekaStatus override, EurekaFields fi
         return new EurekaEntry(reported, newOverride, fields);
     }
 
-    EurekaEntry withReported(EurekaStatus newStatus) {
-        return new EurekaEntry(newStatus, override, fields);
-    }
-
     /** The status after a registration. */
     EurekaStatus status() {
         return reported.with(override);

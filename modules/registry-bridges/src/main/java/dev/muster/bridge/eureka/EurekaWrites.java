@@ -105,7 +105,8 @@ final class EurekaWrites {
     CompletableFuture<KeepAliveResponse> renew(InstanceName name, long lastDirty) {
         authorize(name);
         Registered known = known(caller.state(), name);
-        if (lastDirty > known.entry().fields().lastDirty()) {
+        long sent = known.entry().fields().lastDirty();
+        if (lastDirty > (sent == 0 ? known.instance().getRegisteredAtMillis() : sent)) {
             throw Rejection.notFound(name);
         }
         KeepAliveRequest request =
@@ -144,12 +145,14 @@ final class EurekaWrites {
         return change(name, entry -> entry.withOverride(EurekaStatus.of(status.toStatus())));
     }
 
-    /** Lets the reported status count again. {@code reported} replaces it if present. */
+    /** Lets the reported status count again. {@code reported} replaces it, but only if there was an override. */
     CompletableFuture<UpdateResponse> endOverride(InstanceName name, Optional<String> reported) {
-        return change(name, entry -> {
-            EurekaEntry rest = entry.withOverride(EurekaStatus.UNKNOWN);
-            return reported.isEmpty() ? rest : rest.withReported(EurekaStatus.parse(reported));
-        });
+        Optional<EurekaStatus> status = reported.map(text -> EurekaStatus.parse(reported));
+        return change(
+                name,
+                entry -> entry.override() == EurekaStatus.UNKNOWN
+                        ? entry
+                        : new EurekaEntry(status.orElse(entry.reported()), EurekaStatus.UNKNOWN, entry.fields()));
     }
 
     private CompletableFuture<UpdateResponse> change(InstanceName name, UnaryOperator<EurekaEntry> change) {
