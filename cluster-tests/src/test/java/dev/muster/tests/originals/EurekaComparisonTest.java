@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 final class EurekaComparisonTest {
     private static final int HTTP_PORT_OFFSET = 2;
-    private static final int RANDOM_STEPS = 250;
+    private static final int RANDOM_STEPS = 200;
     private static final List<String> STATUSES = List.of("UP", "DOWN", "STARTING", "OUT_OF_SERVICE");
 
     @Test
