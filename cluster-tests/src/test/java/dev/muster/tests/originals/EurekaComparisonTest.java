@@ -81,7 +81,7 @@ final class EurekaComparisonTest {
                         "^end of override;.*\\.status: \"UNKNOWN\" -> \"UP\"")
                 .row(
                         "The list of changes",
-                        "^changes;.* body.applications.application\\[[^]]*](\\.instance\\[.*])?: \\{.* -> absent$")
+                        "^changes;.* body.applications.application\\[[^]]*](\\.instance\\[.*])?: (absent -> |.* -> absent$)")
                 .row(
                         "Errors",
                         "header.x-muster-error: absent -> ",
