@@ -52,7 +52,14 @@ public class MusterAutoConfiguration {
     /** Registers this application while it accepts traffic. */
     @Bean
     public ApplicationRegistration musterRegistration(
-            MusterClient client, OwnInstance self, MusterProperties properties, ApplicationEventPublisher publisher) {
+            MusterClient client,
+            OwnInstance self,
+            MusterProperties properties,
+            ApplicationEventPublisher publisher,
+            Environment environment) {
+        if (self.isRegistered()) {
+            ShutdownTimeout.warnIfItCuts(properties.discovery().drain(), environment);
+        }
         return new ApplicationRegistration(client, self, properties.discovery(), publisher, RETRY_PAUSE);
     }
 

@@ -121,6 +121,24 @@ final class RegisteredInstanceTest {
         assertThat(output).containsPattern("WARN.*not registered.*muster.discovery.port");
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({
+        "--muster.discovery.drain=70s, true",
+        "--muster.discovery.drain=29s, false",
+        "--muster.discovery.drain=70s --spring.lifecycle.timeout-per-shutdown-phase=2m, false",
+        "--muster.discovery.drain=2s --spring.lifecycle.timeout-per-shutdown-phase=2s, true",
+        "--muster.discovery.drain=70s --muster.discovery.register=false, false",
+    })
+    @ExtendWith(OutputCaptureExtension.class)
+    void aDrainThatSpringWouldCutIsWarnedOf(String arguments, boolean isWarned, CapturedOutput output) {
+        // Without a server, the application has nothing to drain at the end of the test.
+        run((arguments + " --spring.main.web-application-type=none").split(" ", -1));
+        assertThat(output.getAll().lines())
+                .filteredOn(line -> line.matches(".*WARN.*muster.discovery.drain.*timeout-per-shutdown-phase.*"))
+                .hasSize(isWarned ? 1 : 0);
+    }
+
     @Test
     void theVersionIsRegistered() {
         assertThat(registered("shared").version()).isEqualTo("1.2.3");

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.spring;
+
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/** The time for which Spring waits for a drain. Afterwards it stops the servers, and only logs that at level INFO. Stateless. */
+final class ShutdownTimeout {
+    private static final Logger LOG = LoggerFactory.getLogger(ShutdownTimeout.class);
+    private static final String PROPERTY = "spring.lifecycle.timeout-per-shutdown-phase";
+    private static final Duration DEFAULT = Duration.ofSeconds(30);
+
+    private ShutdownTimeout() {}
+
+    static void warnIfItCuts(Duration drain, Environment environment) {
+        Duration timeout =
+                Binder.get(environment).bind(PROPERTY, Duration.class).orElse(DEFAULT);
+        if (drain.compareTo(timeout) >= 0) {
+            LOG.warn(
+                    "muster.discovery.drain is {} ms, but Spring stops the application after {} ms; set {} higher than the drain",
+                    drain.toMillis(),
+                    timeout.toMillis(),
+                    PROPERTY);
+        }
+    }
+}
