@@ -73,7 +73,6 @@ final class ConfigServerTest {
         register(second);
         registration.close();
         await().until(() -> {
-            application.publishEvent(new HeartbeatEvent(this, new Object()));
             application.getBean(ContextRefresher.class).refreshEnvironment();
             return origin(application) == second;
         });

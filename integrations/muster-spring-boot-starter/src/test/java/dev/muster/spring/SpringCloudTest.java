@@ -183,10 +183,9 @@ final class SpringCloudTest {
         AtomicInteger heartbeats = gateway.getBean(Application.class).heartbeats;
         muster.client().register(ServiceInstance.of("old-service", "o1").endpoint("http", "127.0.0.1", 80));
         assertThat(discovery.getServices()).contains("old-service");
-        await().untilAsserted(() -> assertThat(heartbeats).hasValue(1));
 
         muster.client().register(ServiceInstance.of("new-service", "n1").endpoint("http", "127.0.0.1", 80));
-        await().untilAsserted(() -> assertThat(heartbeats).hasValue(2));
+        await().untilAsserted(() -> assertThat(heartbeats).hasValue(1));
         assertThat(discovery.getServices()).contains("new-service");
     }
 

@@ -24,9 +24,7 @@ final class CacheOfOthers implements LoadBalancerCacheManager {
 
     @Override
     public @Nullable Cache getCache(String name) {
-        boolean isListed =
-                lists.current(service).filter(list -> !list.isEmpty()).isPresent();
-        return isListed ? new NoOpCache(name) : caches.getCache(name);
+        return lists.isListed(service) ? new NoOpCache(name) : caches.getCache(name);
     }
 
     @Override

@@ -7,10 +7,12 @@ import dev.muster.spring.MusterProperties;
 import java.util.List;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.config.client.ConfigServerInstanceProvider;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
@@ -20,11 +22,22 @@ import org.springframework.context.ConfigurableApplicationContext;
  */
 final class ConfigServers implements ConfigServerInstanceProvider.Function {
     private volatile @Nullable ConfigurableApplicationContext application;
+    private volatile @Nullable String searched;
     private volatile List<ServiceInstance> last = List.of();
 
     /** Makes further searches use the lists of this application. */
     void follow(ConfigurableApplicationContext context) {
         application = context;
+        String service = searched;
+        if (service != null) {
+            // Only the changes of a list that was read lead to heartbeat events.
+            context.addApplicationListener(new ApplicationListener<ApplicationStartedEvent>() {
+                @Override
+                public void onApplicationEvent(ApplicationStartedEvent event) {
+                    var unused = listed(service, context);
+                }
+            });
+        }
     }
 
     /** Spring Cloud Config calls the other method, except in its older bootstrap phase, which has beans. */
@@ -35,6 +48,7 @@ final class ConfigServers implements ConfigServerInstanceProvider.Function {
 
     @Override
     public List<ServiceInstance> apply(String service, Binder binder, BindHandler handler, Log log) {
+        searched = service;
         ConfigurableApplicationContext context = application;
         List<ServiceInstance> found = context == null ? search(service, binder) : listed(service, context);
         // Without servers, Spring Cloud Config would fail or retry on the thread of the event.

@@ -33,17 +33,30 @@ import reactor.core.publisher.Flux;
 @ConditionalOnBean(MusterClient.class)
 @ConditionalOnDiscoveryEnabled
 public class MusterCloudAutoConfiguration {
+    /** Follows the work of a gateway, if the application is one. */
+    @Bean
+    RouteRebuilds musterRouteRebuilds() {
+        return new RouteRebuilds();
+    }
+
+    /** Tells Spring Cloud about changes. */
+    @Bean(destroyMethod = "close")
+    Heartbeats musterHeartbeats(ApplicationEventPublisher publisher, RouteRebuilds rebuilds) {
+        return new Heartbeats(publisher, rebuilds::isRunning);
+    }
+
     /** Keeps the lists of the services that the application calls. */
     @Bean(destroyMethod = "close")
-    public ServiceLists musterServiceLists(MusterClient client, ApplicationEventPublisher publisher) {
-        return new ServiceLists(client, publisher);
+    ServiceLists musterServiceLists(MusterClient client, Heartbeats heartbeats) {
+        return new ServiceLists(client, ServiceLists.MAX_LISTS, heartbeats::changed);
     }
 
     /** Knows the names of all services. */
     @Bean(destroyMethod = "close")
     ServiceNames musterServiceNames(
-            MusterClient client, MusterProperties properties, ApplicationEventPublisher publisher) {
-        return new ServiceNames(client, properties.namespace(), publisher);
+            MusterClient client, MusterProperties properties, ServiceLists lists, Heartbeats heartbeats) {
+        return new ServiceNames(
+                client, properties.namespace(), ServiceNames.PAUSE, lists::missesChanges, heartbeats::changed);
     }
 
     /** This application as an instance. If the application uses another registry as well, Spring Cloud manages that one. */

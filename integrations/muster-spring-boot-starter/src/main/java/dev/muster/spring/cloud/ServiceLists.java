@@ -12,32 +12,33 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
-import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
-import org.springframework.context.ApplicationEventPublisher;
 
 /**
  * The instance lists of the services that the application calls. The registry sends every change, so the lists are current
- * without a further cache. Thread-safe.
+ * without a further cache. Changes of the lists that the application has read are reported. Thread-safe.
  */
 public final class ServiceLists implements AutoCloseable {
     /** Before the clients of other registries, which Spring Cloud asks if this one has no instances. Their default is 0. */
     static final int ORDER = -1;
-    /** Beyond this number, the list that was not used for the longest time is closed. */
-    private static final int MAX_LISTS = 1_000;
+    /** A gateway with routes by discovery reads the lists of all services. A node sends at most 16,384 to a client. */
+    static final int MAX_LISTS = 10_000;
 
     private static final long PATIENCE_SECONDS = 1;
 
     private final MusterClient client;
-    private final ApplicationEventPublisher publisher;
-    private final AtomicLong changes = new AtomicLong();
+    private final int maxLists;
+    private final Runnable onChange;
     private final Map<String, ServiceList> lists = new LinkedHashMap<>(16, 0.75F, true);
 
-    ServiceLists(MusterClient client, ApplicationEventPublisher publisher) {
+    private volatile boolean missesChanges;
+
+    /** Beyond {@code maxLists}, the list that was not used for the longest time is closed. */
+    ServiceLists(MusterClient client, int maxLists, Runnable onChange) {
         this.client = client;
-        this.publisher = publisher;
+        this.maxLists = maxLists;
+        this.onChange = onChange;
     }
 
     /**
@@ -47,7 +48,22 @@ public final class ServiceLists implements AutoCloseable {
      */
     public List<ServiceInstance> instances(String service) {
         ServiceList list = list(service);
+        try {
+            var unused = list.view.snapshot();
+        } finally {
+            list.changes.beforeRead();
+        }
         return list.convert(list.view.snapshot());
+    }
+
+    /** Returns whether a list with serving instances has arrived. Does not block. */
+    boolean isListed(String service) {
+        return list(service).serving().filter(serving -> !serving.isEmpty()).isPresent();
+    }
+
+    /** Returns whether a list was closed because there were too many. Its changes are not reported. */
+    boolean missesChanges() {
+        return missesChanges;
     }
 
     /** Returns whether a call of {@link #instances} does not block. */
@@ -57,21 +73,21 @@ public final class ServiceLists implements AutoCloseable {
 
     /** Returns the serving instances, or nothing before the first list has arrived. Does not block. */
     Optional<List<ServiceInstance>> current(String service) {
-        ServiceList list = list(service);
-        return list.view.current().map(list::convert);
+        return list(service).read();
     }
 
     /** Like {@link #current}, but waits for the first list during the first second after the first use of the service. */
     Optional<List<ServiceInstance>> soon(String service) {
         ServiceList list = list(service);
         list.patience.join();
-        return list.view.current().map(list::convert);
+        return list.read();
     }
 
     private ServiceList list(String service) {
         synchronized (lists) {
             ServiceList list = lists.computeIfAbsent(service, name -> new ServiceList(client.view(name)));
-            if (lists.size() > MAX_LISTS) {
+            if (lists.size() > maxLists) {
+                missesChanges = true;
                 Iterator<ServiceList> oldestFirst = lists.values().iterator();
                 oldestFirst.next().view.close();
                 oldestFirst.remove();
@@ -96,6 +112,8 @@ public final class ServiceLists implements AutoCloseable {
         /** Completes when the first list has arrived, was refused, or is late. */
         private final CompletableFuture<ServiceView> patience;
 
+        private final ChangeDetector changes = new ChangeDetector(this::serving, onChange);
+
         private volatile @Nullable Converted converted;
 
         ServiceList(ServiceView view) {
@@ -103,8 +121,16 @@ public final class ServiceLists implements AutoCloseable {
             this.patience = view.ready()
                     .exceptionally(refusal -> view)
                     .completeOnTimeout(view, PATIENCE_SECONDS, TimeUnit.SECONDS);
-            // Gateways read their routes again after this event.
-            view.onChange(snapshot -> publisher.publishEvent(new HeartbeatEvent(this, changes.incrementAndGet())));
+            view.onChange(snapshot -> changes.afterWrite());
+        }
+
+        Optional<List<dev.muster.client.ServiceInstance>> serving() {
+            return view.current().map(ServiceSnapshot::serving);
+        }
+
+        Optional<List<ServiceInstance>> read() {
+            changes.beforeRead();
+            return view.current().map(this::convert);
         }
 
         List<ServiceInstance> convert(ServiceSnapshot snapshot) {

@@ -5,6 +5,7 @@ import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceSummary;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -13,43 +14,48 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
-import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * The names of all services in a namespace. From the first use, they are compared every few seconds and a change is published:
+ * The names of all services in a namespace. From the first use, they are read every few seconds and a change is reported:
  * gateways and monitoring tools look for new services then. Thread-safe.
  */
 final class ServiceNames implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceNames.class);
-    private static final long PAUSE_SECONDS = 5;
+    /** The time between two reads without a caller. */
+    static final Duration PAUSE = Duration.ofSeconds(5);
     /** How long a caller waits for the current names if earlier ones are known. */
     private static final long PATIENCE_SECONDS = 1;
 
     private final MusterClient client;
     private final String namespace;
-    private final ApplicationEventPublisher publisher;
-    /** One thread reads. The other one publishes changes, and listeners may read the names. */
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2, task -> {
+    private final Duration pause;
+    private final ChangeDetector changes;
+    private final ScheduledExecutorService reader = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "muster-service-names");
         thread.setDaemon(true);
         return thread;
     });
 
     private @Nullable CompletableFuture<Void> reading;
-    private volatile @Nullable List<String> known;
+    private volatile @Nullable List<ServiceSummary> known;
     /** Whether the last read failed or took too long. Callers do not wait until one succeeds. */
     private volatile boolean isLate;
-    /** Confined to the thread that publishes. */
-    private List<String> published = List.of();
 
-    ServiceNames(MusterClient client, String namespace, ApplicationEventPublisher publisher) {
+    /**
+     * Reads nothing yet.
+     *
+     * @param withInstances whether changes of instances are reported too, because the lists of the application miss some
+     */
+    ServiceNames(
+            MusterClient client, String namespace, Duration pause, BooleanSupplier withInstances, Runnable onChange) {
         this.client = client;
         this.namespace = namespace;
-        this.publisher = publisher;
+        this.pause = pause;
+        this.changes = new ChangeDetector(() -> withInstances.getAsBoolean() ? services() : names(), onChange);
     }
 
     /**
@@ -71,6 +77,16 @@ final class ServiceNames implements AutoCloseable {
                 break;
             }
         }
+        changes.beforeRead();
+        return names();
+    }
+
+    private List<String> names() {
+        return services().stream().map(ServiceSummary::service).toList();
+    }
+
+    /** Each service has the revision of its last change. */
+    private List<ServiceSummary> services() {
         return Objects.requireNonNullElse(known, List.of());
     }
 
@@ -83,43 +99,30 @@ final class ServiceNames implements AutoCloseable {
     /** Callers share a read that is in progress. */
     private synchronized CompletableFuture<Void> read() {
         if (reading == null) {
-            var unused = threads.scheduleWithFixedDelay(this::publish, PAUSE_SECONDS, PAUSE_SECONDS, TimeUnit.SECONDS);
+            var unused =
+                    reader.scheduleWithFixedDelay(this::read, pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
         }
         if (reading == null || reading.isDone()) {
-            reading = CompletableFuture.runAsync(this::fetch, threads);
+            reading = CompletableFuture.runAsync(this::fetch, reader);
         }
         return reading;
     }
 
     private void fetch() {
         try {
-            known = client.services(namespace, Consistency.LINEARIZABLE)
-                    .map(ServiceSummary::service)
-                    .toList();
+            known = client.services(namespace, Consistency.LINEARIZABLE).toList();
             isLate = false;
+            changes.afterWrite();
         } catch (RuntimeException e) {
-            if (!isLate && known == null && !threads.isShutdown()) {
+            if (!isLate && known == null && !reader.isShutdown()) {
                 LOG.warn("the discovery client lists no services of Muster until it can read them: {}", e.getMessage());
             }
             isLate = true;
         }
     }
 
-    private void publish() {
-        try {
-            read().join();
-            List<String> names = known;
-            if (names != null && !names.equals(published)) {
-                published = names;
-                publisher.publishEvent(new HeartbeatEvent(this, names));
-            }
-        } catch (RuntimeException e) {
-            LOG.debug("the services are compared again in {} s", PAUSE_SECONDS, e);
-        }
-    }
-
     @Override
     public void close() {
-        threads.shutdownNow();
+        reader.shutdownNow();
     }
 }

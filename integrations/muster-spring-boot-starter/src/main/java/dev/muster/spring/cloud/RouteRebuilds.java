@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.spring.cloud;
+
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.event.SmartApplicationListener;
+import org.springframework.core.Ordered;
+
+/**
+ * Knows whether Spring Cloud Gateway is rebuilding its routes. It does so in the background after each heartbeat event, also
+ * beside earlier rebuilds, and needs seconds for a thousand services. Its events are known by name, because most applications
+ * have no gateway. Thread-safe.
+ */
+final class RouteRebuilds implements SmartApplicationListener {
+    private static final String BEGIN = "org.springframework.cloud.gateway.event.RefreshRoutesEvent";
+    /** Also follows a failure. */
+    private static final String END = "org.springframework.cloud.gateway.event.RefreshRoutesResultEvent";
+
+    private volatile boolean isRunning;
+
+    boolean isRunning() {
+        return isRunning;
+    }
+
+    @Override
+    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+        return type.getName().equals(BEGIN) || type.getName().equals(END);
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {
+        isRunning = event.getClass().getName().equals(BEGIN);
+    }
+
+    /** Before the gateway, whose rebuild can end within its listener. */
+    @Override
+    public int getOrder() {
+        return Ordered.HIGHEST_PRECEDENCE;
+    }
+}
