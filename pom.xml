@@ -49,6 +49,7 @@
     <module>integrations/muster-bom</module>
     <module>integrations/muster-client</module>
     <module>integrations/muster-grpc</module>
+    <module>integrations/muster-grpc-resolver</module>
     <module>integrations/muster-shedlock</module>
     <module>integrations/muster-spring-boot-starter</module>
     <module>integrations/muster-spring-cloud-starter</module>

@@ -19,6 +19,7 @@
 
   <dependencies>
     <dependency>
+      <!-- For programs that use the generated classes. This module must only use muster-client: see muster-grpc-resolver. -->
       <groupId>dev.muster</groupId>
       <artifactId>registry-client</artifactId>
     </dependency>
@@ -40,6 +41,12 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Comes with the transports of gRPC. -->
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-util</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

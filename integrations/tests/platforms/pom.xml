@@ -45,6 +45,8 @@
       <!-- The platforms that need many more libraries: ./mvnw verify -Pplatforms -->
       <id>platforms</id>
       <modules>
+        <module>grpc-1.59</module>
+        <module>grpc-1.60-last</module>
         <module>quarkus-3.33</module>
         <module>spring-boot-3.5</module>
         <module>spring-boot-4.0</module>

@@ -11,7 +11,17 @@
   <artifactId>platform-grpc-1.60</artifactId>
   <name>Muster :: platform tests: a program from the beginning of 2024</name>
 
+  <properties>
+    <argLine>-Djdk.net.hosts.file=src/test/resources/hosts</argLine>
+  </properties>
+
   <dependencies>
+    <dependency>
+      <!-- First, so that its dependencies would win. -->
+      <groupId>dev.muster</groupId>
+      <artifactId>muster-grpc-resolver</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
@@ -26,11 +36,6 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
       <version>3.25.1</version>
-    </dependency>
-    <dependency>
-      <groupId>dev.muster</groupId>
-      <artifactId>muster-client</artifactId>
-      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.grpc;
 
-import dev.muster.client.Endpoint;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
@@ -11,7 +10,6 @@ import dev.muster.client.Subscription;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
-import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +35,16 @@ final class MusterNameResolver extends NameResolver {
     static final long RETRY_MILLIS = 10_000;
 
     /**
-     * Calls alternate between the instances. With {@code grpc-services} on the class path, gRPC also skips instances whose
+     * Calls follow the weights of the instances. With {@code grpc-services} on the class path, gRPC also skips instances whose
      * health service reports that they do not serve.
      */
     private static final Map<String, ?> SERVICE_CONFIG = Map.of(
-            "loadBalancingConfig", List.of(Map.of("round_robin", Map.of())),
+            "loadBalancingConfig", List.of(Map.of(WeightedBalancer.POLICY, Map.of())),
             "healthCheckConfig", Map.of("serviceName", ""));
+
+    static {
+        WeightedBalancer.register();
+    }
 
     private final Supplier<MusterClient> client;
     private final ParkedViews parked;
@@ -164,7 +166,8 @@ final class MusterNameResolver extends NameResolver {
     private void listChanged(ServiceSnapshot list) {
         if (listener != null) {
             newest = list;
-            hosts.replace(target.endpoints(list).map(Endpoint::host).collect(Collectors.toSet()));
+            hosts.replace(
+                    target.destinations(list).map(Target.Destination::host).collect(Collectors.toSet()));
             publish(list);
         }
     }
@@ -202,12 +205,12 @@ final class MusterNameResolver extends NameResolver {
 
     /** If no new address is known yet, the channel keeps the previous ones: their instances may still finish their work. */
     private void publish(ServiceSnapshot list) {
-        List<EquivalentAddressGroup> addresses = target.endpoints(list)
-                .filter(endpoint -> !hosts.addressesOf(endpoint.host()).isEmpty())
-                .map(endpoint -> target.group(endpoint, hosts.addressesOf(endpoint.host())))
+        List<EquivalentAddressGroup> addresses = target.destinations(list)
+                .filter(each -> !hosts.addressesOf(each.host()).isEmpty())
+                .map(each -> target.group(each, hosts.addressesOf(each.host())))
                 .toList();
         if (!addresses.isEmpty()) {
-            publish(StatusOr.fromValue(addresses));
+            publishAddresses(addresses);
         } else if (!hosts.isBusy()) {
             publishError(problem(list), null);
         }
@@ -221,19 +224,25 @@ final class MusterNameResolver extends NameResolver {
         if (serving.isEmpty()) {
             return "none of the " + list.all().size() + " instances of " + target + " serves";
         }
-        return target.endpoints(list).findAny().isEmpty()
+        if (serving.stream().allMatch(instance -> instance.weight() == 0)) {
+            return "all serving instances of " + target + " have the weight 0";
+        }
+        return target.destinations(list).findAny().isEmpty()
                 ? "no instance of " + target + " has " + target.missingEndpoint()
                 : "no host name of an instance of " + target + " can be resolved";
     }
 
     private void publishError(String problem, @Nullable Throwable cause) {
-        publish(StatusOr.fromStatus(Status.UNAVAILABLE.withDescription(problem).withCause(cause)));
+        if (listener != null) {
+            listener.onError(Status.UNAVAILABLE.withDescription(problem).withCause(cause));
+        }
     }
 
-    private void publish(StatusOr<List<EquivalentAddressGroup>> addresses) {
+    @SuppressWarnings("deprecation") // gRPC 1.60 does not have the successor of setAddresses.
+    private void publishAddresses(List<EquivalentAddressGroup> addresses) {
         if (listener != null) {
-            var unused = listener.onResult2(ResolutionResult.newBuilder()
-                    .setAddressesOrError(addresses)
+            listener.onResult(ResolutionResult.newBuilder()
+                    .setAddresses(addresses)
                     .setServiceConfig(serviceConfig)
                     .build());
         }

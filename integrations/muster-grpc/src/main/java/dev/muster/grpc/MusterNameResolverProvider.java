@@ -35,13 +35,14 @@ import org.jspecify.annotations.Nullable;
  * <p>With TLS, the certificate of each instance has to contain the name of the service, here {@code orders}. With
  * {@code authority=host}, it has to contain the host under which the instance is registered.
  *
- * <p>Calls alternate between the instances ({@code round_robin}). gRPC ignores the service config of the program if a name
- * resolver supplies one, as this does. To use your own, for example for retries, switch the other one off:
+ * <p>Calls alternate between the instances in proportion to their weights; the weight 0 gets none. That is the load balancing policy
+ * {@code muster_weighted}. gRPC ignores the service config of the program if a name resolver supplies one, as this does. To use your
+ * own, for example for retries, switch the other one off:
  *
  * <pre>{@code
  * ManagedChannelBuilder.forTarget("muster:///orders")
  *         .disableServiceConfigLookUp()
- *         .defaultLoadBalancingPolicy("round_robin")
+ *         .defaultLoadBalancingPolicy("muster_weighted")
  *         .defaultServiceConfig(config)
  * }</pre>
  *
@@ -141,12 +142,15 @@ public final class MusterNameResolverProvider extends NameResolverProvider {
      * Creates the resolver for a target; null for other schemes.
      *
      * @throws IllegalArgumentException if the target does not name a service
+     * @throws IllegalStateException if gRPC is older than 1.60
      */
     @Override
     public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
-        return scheme.equals(target.getScheme())
-                ? new MusterNameResolver(client, parked, lookup, Target.parse(target), args)
-                : null;
+        if (!scheme.equals(target.getScheme())) {
+            return null;
+        }
+        GrpcVersion.check();
+        return new MusterNameResolver(client, parked, lookup, Target.parse(target), args);
     }
 
     /** The client of all channels for which the program has not registered one. It exists as long as the process. */

@@ -26,6 +26,13 @@ import java.util.stream.Stream;
 record Target(String namespace, String service, String endpoint, String zone, boolean hostAuthority) {
     private static final String PROTOCOL = "grpc";
 
+    /** The endpoint of an instance that gets calls, and the weight of that instance. */
+    record Destination(Endpoint endpoint, int weight) {
+        String host() {
+            return endpoint.host();
+        }
+    }
+
     static Target parse(URI uri) {
         String[] names = uri.getPath() == null ? new String[0] : uri.getPath().split("/", -1);
         boolean valid = uri.getAuthority() == null
@@ -58,13 +65,17 @@ record Target(String namespace, String service, String endpoint, String zone, bo
                 + " with ?endpoint=NAME&zone=NAME&authority=host if needed)");
     }
 
-    /** Returns the endpoints of the serving instances: of the preferred zone, or of all if none of them is there. */
-    Stream<Endpoint> endpoints(ServiceSnapshot list) {
-        List<ServiceInstance> near = list.serving().stream()
-                .filter(instance -> instance.zone().equals(zone))
+    /** Returns the serving instances with a weight: of the preferred zone, or of all if none of them is there. */
+    Stream<Destination> destinations(ServiceSnapshot list) {
+        List<ServiceInstance> all = list.serving().stream()
+                .filter(instance -> instance.weight() > 0)
                 .toList();
-        return (zone.isEmpty() || near.isEmpty() ? list.serving() : near)
-                .stream().flatMap(instance -> endpointOf(instance).stream());
+        List<ServiceInstance> near =
+                all.stream().filter(instance -> instance.zone().equals(zone)).toList();
+        return (zone.isEmpty() || near.isEmpty() ? all : near)
+                .stream()
+                        .flatMap(instance ->
+                                endpointOf(instance).map(found -> new Destination(found, instance.weight())).stream());
     }
 
     private Optional<Endpoint> endpointOf(ServiceInstance instance) {
@@ -76,16 +87,19 @@ record Target(String namespace, String service, String endpoint, String zone, bo
     }
 
     /** Describes an instance to gRPC, which connects to one of the addresses. */
-    EquivalentAddressGroup group(Endpoint of, List<InetAddress> addresses) {
+    EquivalentAddressGroup group(Destination of, List<InetAddress> addresses) {
+        Attributes.Builder attributes = Attributes.newBuilder().set(WeightedBalancer.WEIGHT, of.weight());
+        if (hostAuthority) {
+            attributes.set(
+                    EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE,
+                    of.endpoint().address());
+        }
         return new EquivalentAddressGroup(
                 addresses.stream()
-                        .<SocketAddress>map(address -> new InetSocketAddress(address, of.port()))
+                        .<SocketAddress>map(address ->
+                                new InetSocketAddress(address, of.endpoint().port()))
                         .toList(),
-                hostAuthority
-                        ? Attributes.newBuilder()
-                                .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, of.address())
-                                .build()
-                        : Attributes.EMPTY);
+                attributes.build());
     }
 
     /** Describes the missing endpoint for an error message. */

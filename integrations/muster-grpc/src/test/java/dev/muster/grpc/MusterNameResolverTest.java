@@ -2,11 +2,15 @@
 package dev.muster.grpc;
 
 import static dev.muster.grpc.NamedServer.answering;
+import static dev.muster.grpc.NamedServer.shares;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.Change;
+import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
+import dev.muster.client.InstanceUpdate;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
@@ -18,6 +22,7 @@ import io.grpc.health.v1.HealthGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -72,6 +77,33 @@ final class MusterNameResolverTest {
 
         first.status(InstanceStatus.DRAINING);
         await().until(() -> answering(orders).equals(Set.of("b")));
+    }
+
+    @Test
+    void callsFollowTheWeights() {
+        register("a", "");
+        register("b", "");
+        HealthGrpc.HealthBlockingStub orders = connect("muster:///orders");
+        await().untilAsserted(() -> assertThat(shares(orders, 8)).isEqualTo(Map.of("a", 4L, "b", 4L)));
+
+        setWeight("a", 300);
+        await().untilAsserted(() -> assertThat(shares(orders, 8)).isEqualTo(Map.of("a", 6L, "b", 2L)));
+
+        setWeight("a", 0);
+        await().untilAsserted(() -> assertThat(shares(orders, 8)).isEqualTo(Map.of("b", 8L)));
+    }
+
+    @Test
+    void anInstanceThatHasDiedLosesItsShareWhileItIsListed() {
+        register("a", "");
+        register("b", "");
+        HealthGrpc.HealthBlockingStub orders = connect("muster:///orders");
+        await().until(() -> answering(orders).equals(Set.of("a", "b")));
+
+        servers.get(0).close();
+        await().ignoreExceptions().until(() -> answering(orders).equals(Set.of("b")));
+        servers.get(1).close();
+        await().untilAsserted(() -> assertThatThrownBy(() -> answering(orders)).hasMessageContaining("UNAVAILABLE"));
     }
 
     @Test
@@ -130,6 +162,9 @@ final class MusterNameResolverTest {
         register("a", "");
         assertThatThrownBy(() -> answering(connect("muster:///default/orders?endpoint=admin")))
                 .hasMessageContaining("no instance of default/orders has an endpoint named admin");
+        setWeight("a", 0);
+        await().untilAsserted(() -> assertThatThrownBy(() -> answering(connect("muster:///orders")))
+                .hasMessageContaining("all serving instances of orders have the weight 0"));
         assertThatThrownBy(() -> connect("muster://orders")).hasMessageContaining("expected: muster:///SERVICE");
     }
 
@@ -141,6 +176,13 @@ final class MusterNameResolverTest {
         ManagedChannel channel = builder.usePlaintext().build();
         channels.add(channel);
         return HealthGrpc.newBlockingStub(channel);
+    }
+
+    /** Does what an operator does. */
+    private static void setWeight(String id, int weight) {
+        muster.client()
+                .writeDirect(Change.update(
+                        InstanceKey.of("orders", id), InstanceUpdate.none().weight(weight)));
     }
 
     /** Starts a server and registers it. */

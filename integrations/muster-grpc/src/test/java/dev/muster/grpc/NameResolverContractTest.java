@@ -44,6 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What gRPC expects of a name resolver, with a name service that is slow, silent, or changes its answers. */
 @Timeout(60)
@@ -235,14 +237,15 @@ final class NameResolverContractTest {
                 .containsExactly("host");
     }
 
-    @Test
-    void theServiceConfigOfTheProgramAppliesIfTheOtherOneIsOff() {
+    @ParameterizedTest
+    @ValueSource(strings = {"muster_weighted", "round_robin"})
+    void theServiceConfigOfTheProgramAppliesIfTheOtherOneIsOff(String policy) {
         Map<String, ?> config =
                 Map.of("methodConfig", List.of(Map.of("name", List.of(Map.of()), "waitForReady", true)));
         use(new MusterNameResolverProvider(muster.client()));
         HealthGrpc.HealthBlockingStub orders = open(ManagedChannelBuilder.forTarget("muster:///orders")
                 .disableServiceConfigLookUp()
-                .defaultLoadBalancingPolicy("round_robin")
+                .defaultLoadBalancingPolicy(policy)
                 .defaultServiceConfig(config));
 
         CompletableFuture<Set<String>> answer = CompletableFuture.supplyAsync(() -> answering(orders));

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.grpc;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Context;
@@ -21,9 +24,11 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A gRPC server whose answers contain its name, and the authority that the caller used. */
 final class NamedServer implements AutoCloseable {
@@ -77,6 +82,11 @@ final class NamedServer implements AutoCloseable {
             answers.add(call(stub, NAME_FIELD));
         }
         return answers;
+    }
+
+    /** Returns how many of these calls each server answers. */
+    static Map<String, Long> shares(HealthGrpc.HealthBlockingStub stub, int calls) {
+        return Stream.generate(() -> call(stub, NAME_FIELD)).limit(calls).collect(groupingBy(name -> name, counting()));
     }
 
     /** Returns the authority that a call has at the server. */
