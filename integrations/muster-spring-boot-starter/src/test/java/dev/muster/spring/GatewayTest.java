@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +50,26 @@ final class GatewayTest {
         }
     }
 
-    private static ConfigurableApplicationContext run() {
+    @Test
+    void withTheRetryFilterAnInstanceThatRefusesCostsNoRequest() throws IOException {
+        try (ConfigurableApplicationContext gateway =
+                        run("--spring.cloud.gateway.server.webflux.default-filters[0]=Retry=3");
+                Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+            int port = Applications.port(gateway);
+            muster.client().register(ServiceInstance.of("orders", "o1").endpoint("http", "127.0.0.1", port));
+            muster.client()
+                    .register(ServiceInstance.of("orders", "dead")
+                            .endpoint("http", "127.0.0.1", notListening.getLocalPort()));
+
+            for (int i = 0; i < 4; i++) {
+                assertThat(new RestTemplate().getForObject("http://127.0.0.1:" + port + "/orders", String.class))
+                        .isEqualTo("the instance");
+            }
+        }
+    }
+
+    private static ConfigurableApplicationContext run(String... arguments) {
         SpringApplication application = new SpringApplication(Gateway.class);
         application.setWebApplicationType(WebApplicationType.REACTIVE);
         application.setDefaultProperties(Map.of(
@@ -60,6 +82,6 @@ final class GatewayTest {
                 "spring.cloud.gateway.server.webflux.routes[0].uri", "lb://orders",
                 "spring.cloud.gateway.server.webflux.routes[0].predicates[0]", "Path=/orders",
                 "spring.cloud.gateway.server.webflux.routes[0].filters[0]", "SetPath=/name"));
-        return application.run();
+        return application.run(arguments);
     }
 }
