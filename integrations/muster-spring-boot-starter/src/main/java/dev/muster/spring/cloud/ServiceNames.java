@@ -99,13 +99,17 @@ final class ServiceNames implements AutoCloseable {
     /** Callers share a read that is in progress. */
     private synchronized CompletableFuture<Void> read() {
         if (reading == null) {
-            var unused =
-                    reader.scheduleWithFixedDelay(this::read, pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
+            var unused = reader.scheduleWithFixedDelay(
+                    this::readInBackground, pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
         }
         if (reading == null || reading.isDone()) {
             reading = CompletableFuture.runAsync(this::fetch, reader);
         }
         return reading;
+    }
+
+    private void readInBackground() {
+        var unused = read();
     }
 
     private void fetch() {
