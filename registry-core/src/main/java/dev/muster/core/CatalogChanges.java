@@ -8,6 +8,7 @@ import dev.muster.core.catalog.Tombstone;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.name.InstanceName;
+import dev.muster.internal.v1.MarkDown;
 import dev.muster.internal.v1.Registration;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.BatchResponse;
@@ -43,6 +44,19 @@ final class CatalogChanges {
         draft.rules().update(request);
         updateInstance(draft, request);
         return draft.response(Result.UPDATE_FIELD_NUMBER);
+    }
+
+    /** Executes the command of a leader that has missed the heartbeats of an instance. */
+    static CommandResult markDown(Draft draft, MarkDown request) {
+        draft.rules().markDown(request);
+        InstanceName key = InstanceName.of(request.getKey());
+        InstanceRecord current = requireInstance(draft, key, 0);
+        checkRevision(key, current, request.getModifyRevision());
+        Instance before = current.toInstance();
+        Instance after = before.toBuilder().setStatus(Status.STATUS_DOWN).build();
+        String cause = "its check had no heartbeat in " + request.getTtlMillis() + " ms";
+        replaceIfDifferent(draft, key, current, before, after, cause);
+        return CommandResult.EMPTY;
     }
 
     static CommandResult batch(Draft draft, BatchRequest request) {
@@ -236,9 +250,8 @@ final class CatalogChanges {
     private static long updateInstance(Draft draft, UpdateRequest request) {
         InstanceName key = InstanceName.of(request.getKey());
         InstanceRecord current = requireInstance(draft, key, request.getIncarnation());
-        long expected = request.getExpectedModifyRevision();
-        if (expected != 0 && expected != current.modifyRevision()) {
-            throw Rejection.revisionConflict(key, expected, current.modifyRevision(), current.incarnation());
+        if (request.getExpectedModifyRevision() != 0) {
+            checkRevision(key, current, request.getExpectedModifyRevision());
         }
         Instance before = current.toInstance();
         Instance.Builder after = before.toBuilder();
@@ -253,6 +266,12 @@ final class CatalogChanges {
         }
         replaceIfDifferent(draft, key, current, before, after.build(), "updated");
         return current.incarnation();
+    }
+
+    private static void checkRevision(InstanceName key, InstanceRecord current, long expected) {
+        if (expected != current.modifyRevision()) {
+            throw Rejection.revisionConflict(key, expected, current.modifyRevision(), current.incarnation());
+        }
     }
 
     private static InstanceRecord requireInstance(Draft draft, InstanceName key, long incarnation) {

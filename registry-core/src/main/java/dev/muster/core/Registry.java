@@ -102,6 +102,7 @@ public final class Registry {
             case COUNT_DOWN_LOCK -> LockChanges.countDown(draft, command.getCountDownLock());
             case EXPIRE_LEASES -> LeaseChanges.expire(draft, command.getExpireLeases());
             case RESUME_LEASES -> LeaseChanges.resume(draft, command.getResumeLeases());
+            case MARK_DOWN -> CatalogChanges.markDown(draft, command.getMarkDown());
             case SWEEP_LEASES -> LeaseChanges.sweep(draft, command.getSweepLeases());
             case TERM_STARTED -> ClusterChanges.startTerm(draft, command.getTermStarted());
             case RAISE_FEATURE_LEVEL -> ClusterChanges.raiseFeatureLevel(draft, command.getRaiseFeatureLevel());

@@ -104,6 +104,7 @@ final class SessionGate {
                     RELEASE_LOCK,
                     REVOKE_LOCK,
                     COUNT_DOWN_LOCK,
+                    MARK_DOWN,
                     TERM_STARTED,
                     EXPIRE_LEASES,
                     RESUME_LEASES,

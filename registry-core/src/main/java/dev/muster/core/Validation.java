@@ -6,6 +6,7 @@ import dev.muster.core.catalog.InstanceValues;
 import dev.muster.core.name.InstanceName;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
+import dev.muster.internal.v1.MarkDown;
 import dev.muster.internal.v1.NodeReport;
 import dev.muster.internal.v1.OpenSession;
 import dev.muster.internal.v1.Registration;
@@ -144,6 +145,12 @@ public final class Validation {
             InstanceValidation.metadata(
                     "metadata", request.getMetadata().getEntriesMap().entrySet());
         }
+    }
+
+    void markDown(MarkDown request) {
+        rejectUnknownFields(request, "mark_down");
+        key(request.getKey());
+        ttlMillis(request.getTtlMillis());
     }
 
     /** Checks the size of a batch and each of its changes. */
@@ -290,6 +297,7 @@ public final class Validation {
         int required = switch (command.getOpCase()) {
             case SWEEP_LEASES, CHANGE_ACCESS -> 2;
             case ACQUIRE_LOCK, KEEP_LOCK, RELEASE_LOCK, REVOKE_LOCK, COUNT_DOWN_LOCK -> Locks.FEATURE_LEVEL;
+            case MARK_DOWN -> 4;
             default -> 1;
         };
         if (level < required) {
