@@ -5,6 +5,7 @@ import dev.muster.bridge.Changes;
 import dev.muster.bridge.Faults;
 import dev.muster.bridge.HttpBridge;
 import dev.muster.bridge.consul.ConsulBridge;
+import dev.muster.bridge.consul.agent.AgentBridge;
 import dev.muster.bridge.dns.DnsPort;
 import dev.muster.bridge.eureka.EurekaBridge;
 import dev.muster.bridge.xds.DiscoveryService;
@@ -45,7 +46,13 @@ final class Bridges implements AutoCloseable {
             selected.add(new EurekaBridge());
         }
         if (config.bridges().consul()) {
-            selected.add(new ConsulBridge(config.bridges().consulDatacenter(), changes));
+            String datacenter = config.bridges().consulDatacenter();
+            ConsulBridge reads = new ConsulBridge(datacenter, changes);
+            // The first bridge that covers a path gets the request.
+            selected.add(new AgentBridge(
+                    new AgentBridge.Options(config.bridges().consulRegistration(), datacenter, config.advertise()),
+                    reads));
+            selected.add(reads);
         }
         this.http = List.copyOf(selected);
         this.xds = config.bridges().xds()

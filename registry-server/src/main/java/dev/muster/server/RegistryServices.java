@@ -7,6 +7,7 @@ import dev.muster.server.history.EventHistory;
 import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.lease.LeaseReaper;
 import dev.muster.server.lease.LeaseSweeper;
+import dev.muster.server.lease.MissedChecks;
 import dev.muster.server.lock.LockTable;
 import dev.muster.server.lock.WatchReporter;
 import dev.muster.server.membership.FeatureLevelUpgrade;
@@ -48,6 +49,7 @@ public final class RegistryServices implements AutoCloseable {
         LeaseReaper reaper = LeaseReaper.start(replica, leaseLoop, metrics::onLeasesExpired);
         KeepAlives keepAlives = KeepAlives.start(replica, reaper, leaseLoop);
         LeaseSweeper.start(replica, leaseLoop);
+        MissedChecks.start(replica, leaseLoop);
         WatchHub watches =
                 WatchHub.start(replica, freshness, watchLoop, rpc.node().groupId(), metrics::onWatchesUpdated);
         LockTable locks = LockTable.start(replica, leaseLoop, platform::epochMillis);

@@ -19,6 +19,9 @@ public interface BridgeRequest {
     /** The value of a header. */
     Optional<String> header(String name);
 
+    /** The IP address from which the request came. */
+    String address();
+
     /** The body as text. */
     String body();
 

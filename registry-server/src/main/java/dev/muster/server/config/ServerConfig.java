@@ -121,6 +121,7 @@ public record ServerConfig(
      * Whether the node serves clients of Eureka, programs that read from Consul, DNS, and clients of xDS.
      *
      * @param consulDatacenter the name of the data center for clients of Consul, by HTTP and DNS; in lower case
+     * @param consulRegistration whether clients of Consul may also register themselves
      * @param dnsListen the address of the DNS port; empty if it follows from that of the client port
      * @param xdsAnonymous whether clients of xDS need no certificate in mode {@link TlsMode#REQUIRE}; false without {@code xds}
      */
@@ -128,6 +129,7 @@ public record ServerConfig(
             boolean eureka,
             boolean consul,
             String consulDatacenter,
+            boolean consulRegistration,
             boolean dns,
             Optional<HostPort> dnsListen,
             boolean xds,

@@ -75,6 +75,7 @@ public final class ServerConfigLoader {
                         onHttpPort(SettingKeys.EUREKA),
                         onHttpPort(SettingKeys.CONSUL),
                         settings.get(SettingKeys.CONSUL_DATACENTER),
+                        consulRegistration(),
                         settings.get(SettingKeys.DNS),
                         settings.optional(SettingKeys.DNS_LISTEN),
                         settings.get(SettingKeys.XDS),
@@ -105,6 +106,14 @@ public final class ServerConfigLoader {
         if (enabled && !settings.get(SettingKeys.XDS)) {
             settings.warn("xds.anonymous: on has no effect without xDS; set xds to on");
             return false;
+        }
+        return enabled;
+    }
+
+    private boolean consulRegistration() {
+        boolean enabled = settings.get(SettingKeys.CONSUL_REGISTRATION);
+        if (enabled && !settings.get(SettingKeys.CONSUL)) {
+            settings.warn("consul.registration: on has no effect without the bridge for Consul; set consul to on");
         }
         return enabled;
     }

@@ -99,6 +99,11 @@ final class BridgedExchange implements BridgeRequest {
     }
 
     @Override
+    public String address() {
+        return exchange.caller().address();
+    }
+
+    @Override
     public String body() {
         return exchange.body();
     }

@@ -78,7 +78,7 @@ final class ServerConfigLoaderTest {
                         false,
                         ServerConfig.Tls.OFF,
                         new Http(true, List.of(), Optional.empty()),
-                        new Bridges(false, false, "dc1", false, Optional.empty(), false, false),
+                        new Bridges(false, false, "dc1", false, false, Optional.empty(), false, false),
                         100_000,
                         Preset.LAN,
                         Duration.ofMillis(500),
@@ -125,6 +125,7 @@ final class ServerConfigLoaderTest {
         values.put("eureka", "on");
         values.put("consul", "on");
         values.put("consul.datacenter", "EU-west_1");
+        values.put("consul.registration", "on");
         values.put("dns", "on");
         values.put("dns.listen", "127.0.0.1:53");
         values.put("xds", "on");
@@ -173,7 +174,7 @@ final class ServerConfigLoaderTest {
                                 certificates.resolve("n2.pem"),
                                 certificates.resolve("n2-key.pem")))),
                 new Http(false, List.of("muster.example.org", "registry"), Optional.of(new HostPort("0.0.0.0", 7490))),
-                new Bridges(true, true, "eu-west_1", true, Optional.of(new HostPort("127.0.0.1", 53)), true, true),
+                new Bridges(true, true, "eu-west_1", true, true, Optional.of(new HostPort("127.0.0.1", 53)), true, true),
                 50,
                 Preset.WAN,
                 Duration.ofSeconds(2),
@@ -259,6 +260,7 @@ final class ServerConfigLoaderTest {
                 eureka: on
                 consul: on
                 consul.datacenter: eu-west_1
+                consul.registration: on
                 dns: on
                 dns.listen: 127.0.0.1:53
                 xds: on

@@ -5,10 +5,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import dev.muster.bridge.Changes;
 import dev.muster.bridge.consul.ConsulBridge;
+import dev.muster.bridge.consul.agent.AgentBridge;
 import dev.muster.bridge.eureka.EurekaBridge;
 import dev.muster.core.RegistryState;
 import dev.muster.server.metrics.MetricsPage.Page;
 import dev.muster.server.replica.CatchUp;
+import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.rpc.LocalClients;
@@ -49,6 +51,10 @@ final class BridgedPort implements AutoCloseable {
     }
 
     BridgedPort(RpcConfig config) throws IOException {
+        this(config, new AgentBridge.Options(false, "dc1", "127.0.0.1"));
+    }
+
+    BridgedPort(RpcConfig config, AgentBridge.Options agent) throws IOException {
         node = TestNode.leader(config);
         CatchUp catchUp = new CatchUp();
         catchUp.follow(node.replica, () -> ready, new FakeEventLoop());
@@ -59,6 +65,7 @@ final class BridgedPort implements AutoCloseable {
                 changes.onChange();
             }
         });
+        ConsulBridge consul = new ConsulBridge("east", changes);
         port = HttpPort.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 FileDescriptors.HTTP_PORT,
@@ -72,8 +79,12 @@ final class BridgedPort implements AutoCloseable {
                         new NoProbes(),
                         catchUp,
                         new BridgeRoutes(
-                                List.of(new EurekaBridge(), new ConsulBridge("east", changes)),
+                                List.of(new EurekaBridge(), new AgentBridge(agent, consul), consul),
                                 new LocalClients(node.server, catchUp))));
+    }
+
+    Replica replica() {
+        return node.replica;
     }
 
     /** Registers an instance through the API of this registry. */

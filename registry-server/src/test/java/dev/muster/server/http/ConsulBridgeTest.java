@@ -232,7 +232,7 @@ final class ConsulBridgeTest {
     @ParameterizedTest
     @CsvSource({
         "GET, /v1/kv/a",
-        "PUT, /v1/agent/service/register",
+        "PUT, /v1/agent/check/register",
         "PUT, /v1/session/create",
         "GET, /v1/health/node/a",
         "POST, /v1/health/service/orders",
@@ -244,6 +244,6 @@ final class ConsulBridgeTest {
         assertThat(response.headers().firstValue("content-type")).contains("text/plain; charset=utf-8");
         assertThat(response.body())
                 .isEqualTo(method + " " + path + " is a call of Consul that this registry does not support;"
-                        + " programs can only read services here");
+                        + " programs can only read and register services here");
     }
 }

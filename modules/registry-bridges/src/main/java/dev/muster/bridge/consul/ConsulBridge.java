@@ -126,8 +126,8 @@ public final class ConsulBridge implements HttpBridge {
         throw Rejection.of(
                 Reason.REASON_UNSUPPORTED,
                 request.method() + " " + request.path()
-                        + " is a call of Consul that this registry does not support; programs can only read services"
-                        + " here");
+                        + " is a call of Consul that this registry does not support; programs can only read and"
+                        + " register services here");
     }
 
     /**
@@ -147,8 +147,8 @@ public final class ConsulBridge implements HttpBridge {
                                 request.caller(Optional.empty()).contact()));
     }
 
-    /** Clients without a token may send an empty one. */
-    private static Optional<String> token(BridgeRequest request) {
+    /** Returns the token of a request. Clients without a token may send an empty one. */
+    public static Optional<String> token(BridgeRequest request) {
         return Stream.of(request.parameter("token"), request.header("x-consul-token"))
                 .flatMap(Optional::stream)
                 .filter(token -> !token.isEmpty())

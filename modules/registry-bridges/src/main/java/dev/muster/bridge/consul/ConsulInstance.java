@@ -10,18 +10,18 @@ import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** An instance in the forms of Consul. Immutable. */
 final class ConsulInstance {
     /** Stands for the weight in a tag. Traefik reads weights only from tags. */
     private static final String WEIGHT = "={weight}";
 
-    private static final String PASSING = "passing";
-    private static final String CRITICAL = "critical";
-
     private final Instance instance;
     private final Endpoint endpoint;
     private final List<String> tags;
+    /** Present if a client of Consul has registered the instance. */
+    private final Optional<ConsulEntry> registration;
 
     ConsulInstance(Instance instance) {
         this.instance = instance;
@@ -29,6 +29,12 @@ final class ConsulInstance {
         this.tags = ConsulTags.of(instance).stream()
                 .map(tag -> tag.replace(WEIGHT, "=" + instance.getWeight()))
                 .toList();
+        this.registration = ConsulEntry.of(instance);
+    }
+
+    /** A client of Consul finds its instance under the id that it has given it. */
+    private String id() {
+        return registration.map(ConsulEntry::id).orElse(instance.getKey().getId());
     }
 
     ConsulNode node() {
@@ -44,21 +50,28 @@ final class ConsulInstance {
     }
 
     boolean isPassing() {
-        return Instances.takesRequests(instance);
+        return checkStatus() == CheckStatus.PASSING;
     }
 
     String status() {
-        return isPassing() ? PASSING : CRITICAL;
+        return checkStatus().text();
+    }
+
+    private CheckStatus checkStatus() {
+        return Instances.takesRequests(instance)
+                ? registration.map(ConsulEntry::servingStatus).orElse(CheckStatus.PASSING)
+                : CheckStatus.CRITICAL;
     }
 
     /** Returns the entry in a list of a service with its health. */
     JsonObject entry(String datacenter) {
         JsonObject service = new JsonObject();
-        service.addProperty("ID", instance.getKey().getId());
+        service.addProperty("ID", id());
         service.addProperty("Service", instance.getKey().getService());
         service.add("Tags", array(tags));
         service.addProperty("Address", endpoint.getHost());
         service.addProperty("Port", endpoint.getPort());
+        registration.ifPresent(own -> own.addAddresses(service, "TaggedAddresses"));
         service.add("Meta", meta());
         service.add("Weights", weights());
         service.addProperty("EnableTagOverride", false);
@@ -77,11 +90,12 @@ final class ConsulInstance {
     JsonObject catalogEntry(String datacenter) {
         JsonObject entry = node().json(datacenter);
         entry.add("NodeMeta", entry.remove("Meta"));
-        entry.addProperty("ServiceID", instance.getKey().getId());
+        entry.addProperty("ServiceID", id());
         entry.addProperty("ServiceName", instance.getKey().getService());
         entry.addProperty("ServiceAddress", endpoint.getHost());
         entry.addProperty("ServicePort", endpoint.getPort());
         entry.add("ServiceTags", array(tags));
+        registration.ifPresent(own -> own.addAddresses(entry, "ServiceTaggedAddresses"));
         entry.add("ServiceMeta", meta());
         entry.add("ServiceWeights", weights());
         entry.addProperty("ServiceEnableTagOverride", false);
@@ -92,11 +106,12 @@ final class ConsulInstance {
     /** Returns the status as the result of a check. Clients recognize an instance in maintenance by the id and the name. */
     JsonObject check() {
         boolean drains = instance.getStatus() == Status.STATUS_DRAINING
-                || (instance.getStatus() == Status.STATUS_UP && !isPassing());
-        String id = instance.getKey().getId();
+                || (instance.getStatus() == Status.STATUS_UP && !Instances.takesRequests(instance));
+        String id = id();
+        String checkId = registration.map(entry -> entry.check().id()).orElse("service:" + id);
         JsonObject check = new JsonObject();
         check.addProperty("Node", endpoint.getHost());
-        check.addProperty("CheckID", (drains ? "_service_maintenance:" : "service:") + id);
+        check.addProperty("CheckID", drains ? "_service_maintenance:" + id : checkId);
         check.addProperty("Name", drains ? "Service Maintenance Mode" : "Muster status");
         check.addProperty("Status", status());
         check.addProperty("Notes", "");

@@ -57,6 +57,11 @@ final class CutOffEurekaTest {
         }
 
         @Override
+        public String address() {
+            return "127.0.0.1";
+        }
+
+        @Override
         public String body() {
             return "";
         }

@@ -78,6 +78,11 @@ public final class SettingKeys {
             "the name of the data center for clients of Consul, equal on all nodes",
             "dc1",
             SettingParsers::datacenter);
+    public static final SettingKey<Boolean> CONSUL_REGISTRATION = SettingKey.withDefault(
+            "consul.registration",
+            "programs that register themselves as in Consul, on or off",
+            "off",
+            SettingParsers::onOrOff);
     public static final SettingKey<Boolean> DNS =
             SettingKey.withDefault("dns", "the DNS port, on or off", "off", SettingParsers::onOrOff);
     public static final SettingKey<HostPort> DNS_LISTEN = SettingKey.of(
@@ -194,6 +199,7 @@ public final class SettingKeys {
             EUREKA,
             CONSUL,
             CONSUL_DATACENTER,
+            CONSUL_REGISTRATION,
             DNS,
             DNS_LISTEN,
             XDS,

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul.agent;
+
+import dev.muster.bridge.BridgeCaller;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import dev.muster.core.access.Resource;
+import dev.muster.core.lease.Lease;
+import dev.muster.core.name.ServiceName;
+import dev.muster.v1.KeepAliveRequest;
+import dev.muster.v1.LeasesGrpc;
+import dev.muster.v1.Permission;
+import dev.muster.v1.Reason;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What one client takes for its agent: the instances that were registered from its address, as far as it may change them. It must
+ * not learn whether others exist. Thread-safe.
+ */
+record Agent(String address, BridgeCaller caller, AgentIndex index) {
+    /** Returns the instances. Those of the client's own principal come first, so that no other one can take the place of an id. */
+    List<Registered> instances(RegistryState state) {
+        String identity = caller.currentView().identity();
+        return index.of(state, address).stream()
+                .filter(instance -> mayChange(state, identity, instance.record().service()))
+                .sorted(Comparator.comparing(instance -> !owns(state, identity, instance)))
+                .toList();
+    }
+
+    Optional<Registered> findService(RegistryState state, String id) {
+        return instances(state).stream()
+                .filter(instance -> instance.entry().id().equals(id))
+                .findFirst();
+    }
+
+    Optional<Registered> findCheck(RegistryState state, String id) {
+        return instances(state).stream()
+                .filter(instance -> instance.entry().check().id().equals(id))
+                .findFirst();
+    }
+
+    /** Returns the instance with this id, or fails with NOT_FOUND. */
+    Registered service(RegistryState state, String id) {
+        return findService(state, id).orElseThrow(() -> unknown("service", id));
+    }
+
+    /** Returns the instance whose check has this id, or fails with NOT_FOUND. */
+    Registered check(RegistryState state, String id) {
+        return findCheck(state, id).orElseThrow(() -> unknown("check", id));
+    }
+
+    /** Returns the error for an id that the agent does not have. Its first words are those of Consul. */
+    Rejection unknown(String kind, String id) {
+        return Rejection.of(
+                Reason.REASON_NOT_FOUND,
+                "Unknown " + kind + " ID \"" + id + "\": it is not registered from the address " + address
+                        + ", or the caller may not change its service");
+    }
+
+    /**
+     * Returns a state with all writes that have been acknowledged, or fails. A client takes a missing instance for a lost one, so an
+     * older state will not do. A keep-alive without leases returns the revision of the leader, and needs no permission to read.
+     */
+    CompletableFuture<RegistryState> newest() {
+        return caller.call(LeasesGrpc.getKeepAliveMethod(), KeepAliveRequest.getDefaultInstance())
+                .thenCompose(leader -> caller.stateAt(leader.getHeader().getRevision()));
+    }
+
+    private static boolean mayChange(RegistryState state, String identity, ServiceName service) {
+        return state.access()
+                .allows(identity, Permission.PERMISSION_REGISTER, new Resource(service.namespace(), service.service()));
+    }
+
+    private static boolean owns(RegistryState state, String identity, Registered instance) {
+        Lease lease = state.leases().get(instance.record().lease());
+        return lease != null && lease.belongsTo(identity);
+    }
+}

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul.agent;
+
+import com.google.common.net.InetAddresses;
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import dev.muster.bridge.BridgeRequest;
+import dev.muster.bridge.BridgeResponse;
+import dev.muster.bridge.HttpBridge;
+import dev.muster.bridge.consul.CheckStatus;
+import dev.muster.bridge.consul.ConsulBridge;
+import dev.muster.config.HostPort;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import dev.muster.v1.Reason;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Lets clients of Consul register themselves. They expect an agent on each host, at which an id is unique. Here the address of the
+ * client stands for its agent, at all nodes. Thread-safe.
+ */
+public final class AgentBridge implements HttpBridge {
+    private static final int METHOD_NOT_ALLOWED = 405;
+
+    private final Options options;
+    private final HttpBridge reads;
+    private final AgentIndex index = new AgentIndex();
+
+    /**
+     * The settings of a node.
+     *
+     * @param enabled whether clients may register; if not, they learn which setting allows it
+     * @param datacenter the name that clients see
+     * @param host the address of the node's own host
+     */
+    public record Options(boolean enabled, String datacenter, String host) {}
+
+    /** {@code reads} is the bridge for all other calls of Consul, whose errors have the same form. */
+    public AgentBridge(Options options, HttpBridge reads) {
+        this.options = options;
+        this.reads = reads;
+    }
+
+    @Override
+    public boolean covers(String path) {
+        return AgentCall.of(path).isPresent();
+    }
+
+    @Override
+    public CompletableFuture<BridgeResponse> answer(BridgeRequest request) {
+        if (!options.enabled()) {
+            throw Rejection.of(
+                    Reason.REASON_UNSUPPORTED,
+                    request.method() + " " + request.path()
+                            + " belongs to the registration of clients of Consul, which is off at this node; set"
+                            + " consul.registration to on");
+        }
+        AgentCall call = AgentCall.of(request.path()).orElseThrow();
+        if (!request.method().equals(call.method())) {
+            return CompletableFuture.completedFuture(new BridgeResponse(
+                    METHOD_NOT_ALLOWED,
+                    BridgeResponse.TEXT,
+                    ByteString.copyFromUtf8("method " + request.method() + " (expected: " + call.method() + ")"),
+                    Map.of("allow", call.method())));
+        }
+        return answer(call, request, new Agent(address(request), request.caller(ConsulBridge.token(request)), index));
+    }
+
+    private CompletableFuture<BridgeResponse> answer(AgentCall call, BridgeRequest request, Agent agent) {
+        AgentWrites writes = new AgentWrites(agent);
+        String path = request.path();
+        return switch (call) {
+            case REGISTER ->
+                written(writes.register(PostedService.of(
+                        Fields.parse(request.body()),
+                        agent.address(),
+                        request.parameter("ns").orElse(""))));
+            case DEREGISTER -> written(writes.deregister(call.id(path)));
+            case MAINTENANCE -> written(writes.maintain(call.id(path), enable(request)));
+            case PASS -> written(writes.heartbeat(call.id(path), CheckStatus.PASSING));
+            case WARN -> written(writes.heartbeat(call.id(path), CheckStatus.WARNING));
+            case FAIL -> written(writes.heartbeat(call.id(path), CheckStatus.CRITICAL));
+            case UPDATE -> written(writes.heartbeat(call.id(path), PostedCheck.status(Fields.parse(request.body()))));
+            case SERVICES ->
+                read(request, agent, state -> AgentForms.services(agent.instances(state), options.datacenter()));
+            case CHECKS -> read(request, agent, state -> AgentForms.checks(agent.instances(state), state));
+            case SERVICE ->
+                read(
+                        request,
+                        agent,
+                        state -> AgentForms.service(agent.service(state, call.id(path)), options.datacenter()));
+        };
+    }
+
+    @Override
+    public BridgeResponse error(BridgeRequest request, int status, String reason) {
+        return reads.error(request, status, reason);
+    }
+
+    /**
+     * Returns the address of the host of a client. A load balancer names it in a header. Clients could forge that, but the address only
+     * separates ids and permits nothing. A loopback address would be the same on the hosts of all nodes.
+     */
+    private String address(BridgeRequest request) {
+        String address = request.header("x-forwarded-for")
+                .map(addresses -> addresses.split(",", 2)[0].trim())
+                .orElseGet(request::address)
+                .replaceFirst("^\\[(.*)](:[0-9]+)?$|^([0-9.]+):[0-9]+$", "$1$3")
+                .replaceFirst("%.*", "");
+        if (!InetAddresses.isInetAddress(address)) {
+            throw Rejection.invalid("X-Forwarded-For", address, "the IP address of the client");
+        }
+        String canonical = InetAddresses.toAddrString(InetAddresses.forString(address));
+        return HostPort.isLoopback(canonical) && !HostPort.isLoopback(options.host()) ? options.host() : canonical;
+    }
+
+    private static boolean enable(BridgeRequest request) {
+        String text = request.parameter("enable").orElse("");
+        return switch (text) {
+            case "true", "True", "TRUE", "t", "T", "1" -> true;
+            case "false", "False", "FALSE", "f", "F", "0" -> false;
+            default -> throw Rejection.invalid("enable", text, "true or false");
+        };
+    }
+
+    private static CompletableFuture<BridgeResponse> written(CompletableFuture<?> write) {
+        return write.thenApply(done -> BridgeResponse.empty(200));
+    }
+
+    private static CompletableFuture<BridgeResponse> read(
+            BridgeRequest request, Agent agent, Function<RegistryState, JsonObject> form) {
+        // Without their effect, the answer would have entries that the client does not want, or it would ask again at
+        // once.
+        for (String name : List.of("filter", "hash")) {
+            request.parameter(name).filter(value -> !value.isEmpty()).ifPresent(value -> {
+                throw Rejection.invalid(name, value, "a request without this parameter, which is not supported");
+            });
+        }
+        return agent.newest()
+                .thenApply(state ->
+                        BridgeResponse.of(BridgeResponse.JSON, form.apply(state).toString()));
+    }
+}

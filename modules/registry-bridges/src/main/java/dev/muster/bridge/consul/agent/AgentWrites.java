@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul.agent;
+
+import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.consul.CheckStatus;
+import dev.muster.bridge.consul.ConsulEntry;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import dev.muster.core.Validation;
+import dev.muster.status.ErrorStatus;
+import dev.muster.v1.DeregisterRequest;
+import dev.muster.v1.GrantLeaseRequest;
+import dev.muster.v1.GrantLeaseResponse;
+import dev.muster.v1.KeepAliveRequest;
+import dev.muster.v1.KeepAliveResponse;
+import dev.muster.v1.LeasesGrpc;
+import dev.muster.v1.Metadata;
+import dev.muster.v1.Reason;
+import dev.muster.v1.RegisterRequest;
+import dev.muster.v1.RegistryGrpc;
+import dev.muster.v1.RevokeLeaseRequest;
+import dev.muster.v1.Status;
+import dev.muster.v1.UpdateRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Changes instances for one client of Consul. Thread-safe.
+ *
+ * <p>An instance has two leases, and a heartbeat renews both with one keep-alive. It is registered under a long one, whose end
+ * removes it. The short one has the TTL of the check and no instance. When that has ended, the leader marks the instance as down,
+ * and the next heartbeat gets a new one. So no node measures a time of its own, and checks have all guarantees of leases.
+ *
+ * <p>Maintenance is the status DRAINING, whoever has set it. Heartbeats and registrations leave it as it is.
+ */
+final class AgentWrites {
+    /** From this level on, each leader marks instances as down. */
+    private static final int FEATURE_LEVEL = 4;
+    /** How often a change is tried while others change the same instance. */
+    private static final int MAX_ATTEMPTS = 4;
+    /** After these errors it is certain that a registration was not executed. */
+    private static final Set<Reason> REFUSALS =
+            Set.of(Reason.REASON_INVALID, Reason.REASON_LIMIT, Reason.REASON_PERMISSION_DENIED);
+
+    private final Agent agent;
+    private final BridgeCaller caller;
+
+    AgentWrites(Agent agent) {
+        this.agent = agent;
+        this.caller = agent.caller();
+    }
+
+    /** Registers an instance, or replaces the one with its id. As in Consul, the check of that one keeps its status. */
+    CompletableFuture<?> register(PostedService posted) {
+        RegisterRequest first = RegisterRequest.newBuilder()
+                .setInstance(posted.with(Status.STATUS_STARTING, posted.entry()))
+                .build();
+        caller.authorize(first);
+        return agent.newest().thenCompose(state -> {
+            // Refuses what it can before anything is written.
+            checkLevel(state);
+            Validation.forFeatureLevel(state.featureLevel()).register(first);
+            checkUnique(state, posted.entry());
+            Optional<Registered> before =
+                    agent.findService(state, posted.entry().id());
+            if (before.isEmpty()) {
+                CheckStatus check = posted.entry().check().reported();
+                return register(
+                        posted, check == CheckStatus.CRITICAL ? Status.STATUS_STARTING : Status.STATUS_UP, check);
+            }
+            return replace(before.get(), posted, before.get().checkStatus(state));
+        });
+    }
+
+    private static void checkLevel(RegistryState state) {
+        if (state.featureLevel() < FEATURE_LEVEL) {
+            throw Rejection.of(
+                    Reason.REASON_UNSUPPORTED,
+                    "the registration of clients of Consul needs feature level " + FEATURE_LEVEL + ", but level "
+                            + state.featureLevel()
+                            + " is active: when all nodes run the new release, use 'muster upgrade finish'");
+        }
+    }
+
+    private void checkUnique(RegistryState state, ConsulEntry entry) {
+        Optional<String> owner = agent.findCheck(state, entry.check().id())
+                .map(other -> other.entry().id());
+        if (owner.isPresent() && !owner.get().equals(entry.id())) {
+            throw Rejection.invalid(
+                    "CheckID", entry.check().id(), "an id that no other service from " + agent.address() + " has");
+        }
+    }
+
+    private CompletableFuture<Void> replace(Registered before, PostedService posted, CheckStatus check) {
+        Supplier<CompletableFuture<Void>> register =
+                () -> register(posted, before.record().status(), check);
+        return before.record().key().equals(posted.name())
+                ? register.get().thenRun(() -> revokeLeases(before))
+                : deregister(before).thenCompose(removed -> register.get());
+    }
+
+    private CompletableFuture<Void> register(PostedService posted, Status status, CheckStatus check) {
+        return grant(posted.removalMillis())
+                .thenCompose(lease -> grant(posted.entry().check().ttlMillis())
+                        .thenCompose(checkLease -> caller.call(
+                                RegistryGrpc.getRegisterMethod(),
+                                RegisterRequest.newBuilder()
+                                        .setInstance(posted.with(
+                                                status, posted.entry().with(checkLease, check)))
+                                        .setLease(lease)
+                                        .build()))
+                        .whenComplete((registered, failure) -> {
+                            // A client that keeps trying would otherwise collect leases for an hour.
+                            if (failure != null
+                                    && reason(failure)
+                                            .filter(REFUSALS::contains)
+                                            .isPresent()) {
+                                revoke(lease);
+                            }
+                        })
+                        .thenAccept(registered -> {}));
+    }
+
+    /** Removes an instance. */
+    CompletableFuture<?> deregister(String id) {
+        return retry(() -> agent.newest().thenCompose(state -> deregister(agent.service(state, id))), MAX_ATTEMPTS);
+    }
+
+    private CompletableFuture<Void> deregister(Registered instance) {
+        return caller.call(
+                        RegistryGrpc.getDeregisterMethod(),
+                        DeregisterRequest.newBuilder()
+                                .setKey(instance.record().key().toProto())
+                                .setIncarnation(instance.record().incarnation())
+                                .build())
+                .thenRun(() -> revokeLeases(instance));
+    }
+
+    /** Starts or ends the maintenance of an instance. */
+    CompletableFuture<?> maintain(String id, boolean enable) {
+        return retry(
+                () -> agent.newest().thenCompose(state -> {
+                    Registered instance = agent.service(state, id);
+                    Status status = enable ? Status.STATUS_DRAINING : status(instance.checkStatus(state));
+                    return enable == instance.isInMaintenance() ? done() : update(instance, status, instance.entry());
+                }),
+                MAX_ATTEMPTS);
+    }
+
+    /** Takes a heartbeat. Writes to the log only if it changes the status of the check. */
+    CompletableFuture<?> heartbeat(String checkId, CheckStatus reported) {
+        return retry(
+                () -> agent.findCheck(caller.state(), checkId)
+                        .map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> agent.newest().thenApply(state -> agent.check(state, checkId)))
+                        .thenCompose(instance -> heartbeat(instance, reported)),
+                MAX_ATTEMPTS);
+    }
+
+    /** {@code seen} may be outdated. The answer of the leader says which state to compare it with. */
+    private CompletableFuture<Void> heartbeat(Registered seen, CheckStatus reported) {
+        ConsulEntry.Check check = seen.entry().check();
+        KeepAliveRequest.Builder leases = KeepAliveRequest.newBuilder().addLeases(check.lease());
+        if (reported != CheckStatus.CRITICAL || !check.removes()) {
+            leases.addLeases(seen.record().lease());
+        }
+        return caller.call(LeasesGrpc.getKeepAliveMethod(), leases.build())
+                .thenCompose(renewed -> caller.stateAt(renewed.getHeader().getRevision())
+                        .thenCompose(state -> report(seen, agent.check(state, check.id()), renewed, reported)));
+    }
+
+    private CompletableFuture<Void> report(
+            Registered seen, Registered current, KeepAliveResponse renewed, CheckStatus reported) {
+        ConsulEntry entry = current.entry();
+        ConsulEntry.Check check = entry.check();
+        if (check.lease() != seen.entry().check().lease()) {
+            throw Rejection.of(Reason.REASON_CONFLICT, "the instance has changed during the heartbeat; send it again");
+        }
+        List<Long> ended = renewed.getUnknownList();
+        if (ended.contains(current.record().lease())) {
+            throw agent.unknown("check", check.id());
+        }
+        Status status = current.isInMaintenance() ? Status.STATUS_DRAINING : status(reported);
+        if (ended.contains(check.lease())) {
+            return grant(check.ttlMillis()).thenCompose(lease -> update(current, status, entry.with(lease, reported)));
+        }
+        return status == current.record().status() && reported == check.reported()
+                ? done()
+                : update(current, status, entry.with(check.lease(), reported));
+    }
+
+    private static Status status(CheckStatus check) {
+        return check == CheckStatus.CRITICAL ? Status.STATUS_DOWN : Status.STATUS_UP;
+    }
+
+    private CompletableFuture<Void> update(Registered instance, Status status, ConsulEntry entry) {
+        return caller.call(
+                        RegistryGrpc.getUpdateMethod(),
+                        UpdateRequest.newBuilder()
+                                .setKey(instance.record().key().toProto())
+                                .setExpectedModifyRevision(instance.record().modifyRevision())
+                                .setStatus(status)
+                                .setMetadata(Metadata.newBuilder()
+                                        .putAllEntries(
+                                                instance.record().toInstance().getMetadataMap())
+                                        .putEntries(ConsulEntry.METADATA_NAME, entry.toMetadata()))
+                                .build())
+                .thenAccept(updated -> {});
+    }
+
+    private CompletableFuture<Long> grant(int ttlMillis) {
+        return caller.call(
+                        LeasesGrpc.getGrantMethod(),
+                        GrantLeaseRequest.newBuilder().setTtlMillis(ttlMillis).build())
+                .thenApply(GrantLeaseResponse::getLease);
+    }
+
+    /**
+     * Ends the leases that an instance had, unless they serve other instances. Their ids come from the instance, which other clients
+     * can write.
+     */
+    private void revokeLeases(Registered former) {
+        RegistryState state = caller.state();
+        for (long lease :
+                List.of(former.record().lease(), former.entry().check().lease())) {
+            if (state.leases().get(lease) != null
+                    && state.catalog().underLease(lease, 2).stream()
+                            .allMatch(former.record().key()::equals)) {
+                revoke(lease);
+            }
+        }
+    }
+
+    /** If the call fails, for example because another principal owns the lease, it expires. */
+    private void revoke(long lease) {
+        var unused = caller.call(
+                LeasesGrpc.getRevokeMethod(),
+                RevokeLeaseRequest.newBuilder().setLease(lease).build());
+    }
+
+    private static CompletableFuture<Void> retry(Supplier<CompletableFuture<Void>> change, int attempts) {
+        return change.get()
+                .exceptionallyCompose(
+                        failure -> attempts > 1 && reason(failure).equals(Optional.of(Reason.REASON_CONFLICT))
+                                ? retry(change, attempts - 1)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    private static Optional<Reason> reason(Throwable failure) {
+        return (failure.getCause() instanceof Rejection own ? Optional.of(own.error()) : ErrorStatus.error(failure))
+                .map(dev.muster.v1.Error::getReason);
+    }
+
+    private static CompletableFuture<Void> done() {
+        return CompletableFuture.completedFuture(null);
+    }
+}

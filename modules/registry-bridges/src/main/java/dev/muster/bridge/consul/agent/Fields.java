@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul.agent;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import dev.muster.config.DurationText;
+import dev.muster.core.Rejection;
+import java.io.StringReader;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+
+/**
+ * Reads a JSON object of a request as Consul does: the case of a name and underscores in it do not matter, and null, an empty text
+ * and zero mean that a field is absent. Not thread-safe.
+ *
+ * @param path the start of the names of its fields in errors
+ */
+record Fields(String path, JsonObject object) {
+    /** Reads the body of a request. */
+    static Fields parse(String body) {
+        try {
+            JsonReader reader = new JsonReader(new StringReader(body));
+            reader.setStrictness(Strictness.STRICT);
+            JsonElement json = JsonParser.parseReader(reader);
+            if (json.isJsonObject()) {
+                return new Fields("", json.getAsJsonObject());
+            }
+        } catch (JsonParseException malformed) {
+            // The error is the same as for other JSON than an object.
+        }
+        throw Rejection.invalid("the body", body, "a JSON object");
+    }
+
+    /** Whether the field has a value. */
+    boolean has(String name) {
+        JsonElement value = value(name);
+        if (value.isJsonPrimitive()) {
+            return !value.getAsString().isEmpty();
+        }
+        return value.isJsonArray() ? !value.getAsJsonArray().isEmpty() : !value.isJsonNull();
+    }
+
+    Optional<String> text(String name) {
+        return Optional.of(text(path + name, value(name))).filter(text -> !text.isEmpty());
+    }
+
+    /** Returns a whole number from 1 to the maximum. */
+    Optional<Integer> number(String name, int max) {
+        return text(name).filter(text -> !text.equals("0")).map(text -> {
+            if (!text.matches("[1-9][0-9]{0,8}") || Integer.parseInt(text) > max) {
+                throw Rejection.invalid(path + name, text, "a number from 1 to " + max);
+            }
+            return Integer.valueOf(text);
+        });
+    }
+
+    /** Returns a duration, which is a text with units or a number of nanoseconds. */
+    Optional<Duration> duration(String name) {
+        return text(name)
+                .map(text -> DurationText.parse(
+                                text.equals("0")
+                                                || value(name)
+                                                        .getAsJsonPrimitive()
+                                                        .isNumber()
+                                        ? text + "ns"
+                                        : text)
+                        .orElseThrow(() -> Rejection.invalid(path + name, text, "a duration, such as 30s or 5m")))
+                .filter(duration -> !duration.isZero());
+    }
+
+    /** Returns an inner object; an empty one if it is absent. */
+    Fields object(String name) {
+        return object(path + name, value(name));
+    }
+
+    List<Fields> objects(String name) {
+        return list(name, Fields::object);
+    }
+
+    List<String> texts(String name) {
+        return list(name, Fields::text);
+    }
+
+    /** Returns the fields of an object whose names the client chooses, and whose values are texts. */
+    Map<String, String> asTexts() {
+        return map(Fields::text);
+    }
+
+    /** Returns the fields of an object whose names the client chooses, and whose values are objects. */
+    Map<String, Fields> asObjects() {
+        return map(Fields::object);
+    }
+
+    private <T> List<T> list(String name, BiFunction<String, JsonElement, T> element) {
+        JsonElement value = value(name);
+        if (value.isJsonNull()) {
+            return List.of();
+        }
+        if (!value.isJsonArray()) {
+            throw Rejection.invalid(path + name, value.toString(), "a list");
+        }
+        return value.getAsJsonArray().asList().stream()
+                .map(item -> element.apply(path + name, item))
+                .toList();
+    }
+
+    private <T> Map<String, T> map(BiFunction<String, JsonElement, T> element) {
+        Map<String, T> map = new TreeMap<>();
+        object.asMap().forEach((name, value) -> map.put(name, element.apply(path + name, value)));
+        return map;
+    }
+
+    private static Fields object(String field, JsonElement value) {
+        if (!value.isJsonNull() && !value.isJsonObject()) {
+            throw Rejection.invalid(field, value.toString(), "an object");
+        }
+        return new Fields(field + ".", value.isJsonNull() ? new JsonObject() : value.getAsJsonObject());
+    }
+
+    private static String text(String field, JsonElement value) {
+        if (!value.isJsonNull() && !value.isJsonPrimitive()) {
+            throw Rejection.invalid(field, value.toString(), "a text or a number");
+        }
+        return value.isJsonNull() ? "" : value.getAsString();
+    }
+
+    /** Of several fields with the name, the last one counts. */
+    private JsonElement value(String name) {
+        return object.entrySet().stream()
+                .filter(field -> field.getKey().replace("_", "").equalsIgnoreCase(name))
+                .map(Map.Entry::getValue)
+                .reduce(JsonNull.INSTANCE, (earlier, later) -> later);
+    }
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul.agent;
+
+import com.google.common.collect.Maps;
+import dev.muster.bridge.ConsulTags;
+import dev.muster.bridge.Instances;
+import dev.muster.bridge.consul.ConsulEntry;
+import dev.muster.core.Limits;
+import dev.muster.core.Rejection;
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import dev.muster.v1.Endpoint;
+import dev.muster.v1.Instance;
+import dev.muster.v1.Reason;
+import dev.muster.v1.Status;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The registration that a client sends, converted for this registry. Immutable.
+ *
+ * @param instance the instance, without its status and its entry
+ * @param entry the entry, whose check has no lease yet
+ * @param removalMillis the time after the last heartbeat after which the instance is removed
+ */
+record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
+    /** Reads a registration. {@code namespace} counts unless the body names one; empty means the default. */
+    static PostedService of(Fields posted, String agent, String namespace) {
+        refuseServiceMesh(posted);
+        String service = posted.text("Name").orElseThrow(() -> Rejection.invalid("Name", "", "the name of a service"));
+        String id = posted.text("ID").orElse(service);
+        InstanceName name = new InstanceName(
+                ServiceName.of(posted.text("Namespace").orElse(namespace), service), Registered.instanceId(id, agent));
+        PostedCheck check = PostedCheck.of(posted, id);
+        Map<String, String> metadata = metadata(posted);
+        Instance instance = Instance.newBuilder()
+                .setKey(name.toProto())
+                .addEndpoints(endpoint(posted, agent, Boolean.parseBoolean(metadata.get("secure"))))
+                .setZone(metadata.getOrDefault("zone", ""))
+                .setVersion(metadata.getOrDefault("version", ""))
+                .setWeight(posted.object("Weights")
+                        .number("Passing", Limits.MAX_WEIGHT)
+                        .orElse(Limits.DEFAULT_WEIGHT))
+                .putAllMetadata(metadata)
+                .build();
+        return new PostedService(
+                instance, new ConsulEntry(agent, id, check.check(), addresses(posted)), check.removalMillis());
+    }
+
+    InstanceName name() {
+        return InstanceName.of(instance.getKey());
+    }
+
+    /** Returns the instance to register. */
+    Instance with(Status status, ConsulEntry stored) {
+        return instance.toBuilder()
+                .setStatus(status)
+                .putMetadata(ConsulEntry.METADATA_NAME, stored.toMetadata())
+                .build();
+    }
+
+    private static void refuseServiceMesh(Fields posted) {
+        Fields connect = posted.object("Connect");
+        if (posted.has("Kind")
+                || connect.has("SidecarService")
+                || connect.text("Native").orElse("").equals("true")) {
+            throw Rejection.of(
+                    Reason.REASON_UNSUPPORTED,
+                    "this registry has no service mesh; register the service without Kind and Connect");
+        }
+    }
+
+    private static Endpoint endpoint(Fields posted, String agent, boolean isSecure) {
+        return Endpoint.newBuilder()
+                .setName(Instances.MAIN_ENDPOINT)
+                .setProtocol(isSecure ? "https" : "http")
+                .setHost(posted.text("Address").orElse(agent).replaceFirst("^\\[(.*)]$", "$1"))
+                .setPort(posted.number("Port", Limits.MAX_PORT)
+                        .orElseThrow(() -> Rejection.invalid("Port", 0, "the port of the service")))
+                .build();
+    }
+
+    private static Map<String, String> metadata(Fields posted) {
+        Map<String, String> metadata = posted.object("Meta").asTexts();
+        for (String name : metadata.keySet()) {
+            if (name.equals(ConsulTags.ENTRY) || name.startsWith(Instances.OWN_METADATA)) {
+                throw Rejection.invalid("a name in Meta", name, "another name; this registry uses this one itself");
+            }
+        }
+        List<String> tags = posted.texts("Tags");
+        if (!tags.isEmpty()) {
+            metadata.put(ConsulTags.ENTRY, ConsulTags.write(tags));
+        }
+        return metadata;
+    }
+
+    private static Map<String, ConsulEntry.Address> addresses(Fields posted) {
+        return Maps.transformValues(
+                posted.object("TaggedAddresses").asObjects(),
+                address -> new ConsulEntry.Address(
+                        address.text("Address").orElse(""),
+                        address.number("Port", Limits.MAX_PORT).orElse(0)));
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.muster.bridge.consul.ConsulEntry;
+import dev.muster.core.Limits;
+import dev.muster.core.Rejection;
+import dev.muster.core.Validation;
+import dev.muster.v1.RegisterRequest;
+import dev.muster.v1.Status;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class PostedServiceTest {
+    @Test
+    void namesMayHaveAnyCaseAndAbsentFieldsHaveDefaults() {
+        PostedService posted = read("{'name':'orders','PORT':80,'unknown':[1],'tags':null,'check':{'ttl':'30s'}}");
+
+        assertThat(posted.name()).hasToString("default/orders/orders@10.0.0.5");
+        assertThat(posted.instance().getEndpoints(0).getHost()).isEqualTo("10.0.0.5");
+        assertThat(posted.instance().getWeight()).isEqualTo(Limits.DEFAULT_WEIGHT);
+        assertThat(posted.entry().check().id()).isEqualTo("service:orders");
+        assertThat(ConsulEntry.of(posted.with(Status.STATUS_UP, posted.entry())))
+                .contains(posted.entry());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'Check':{'TTL':'30s'}                                             | service:o1   | 30000 | 3600000
+            'Check':{'TTL':30000000000,'DeregisterCriticalServiceAfter':'5m'} | service:o1   | 30000 | 330000
+            'Check':{'TTL':'0.1s','deregister_critical_service_after':'1s'}   | service:o1   | 1000  | 61000
+            'Check':{'TTL':'30s','DeregisterCriticalServiceAfter':'90m'}      | service:o1   | 30000 | 3600000
+            'Check':{},'Checks':[{'TTL':'5s'}]                                | service:o1   | 5000  | 3600000
+            'Check':{'TCP':'h:80','TTL':'0s'},'Checks':[{'TTL':'5s'}]         | service:o1:2 | 5000  | 3600000
+            'Checks':[{'TTL':'5s','CheckID':'own'},{'GRPC':'h:80'}]           | own          | 5000  | 3600000
+            """)
+    void checkWithATtlCounts(String checks, String id, int ttlMillis, int removalMillis) {
+        PostedService posted = read("{'ID':'o1','Name':'orders','Port':80," + checks + "}");
+
+        assertThat(posted.entry().check().id()).isEqualTo(id);
+        assertThat(posted.entry().check().ttlMillis()).isEqualTo(ttlMillis);
+        assertThat(posted.removalMillis()).isEqualTo(removalMillis);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'Check':null                         | no check with a TTL; add a check
+            'Check':{'GRPC':'h:80'}              | does not run checks (GRPC)
+            'Checks':[{'TTL':'5s'}]              | one for each service
+            'Check':{'TTL':'61m'}                | at most 1h
+            'Check':{'TTL':'30'}                 | Check.TTL
+            'Check':{'TTL':'5s','Status':'up'}   | passing, warning or critical
+            'Name':''                            | the name of a service
+            'Port':0                             | the port of the service
+            'Port':65536                         | 1 to 65535
+            'Tags':'a'                           | a list
+            'Meta':{'a':{}}                      | Meta.a
+            'Meta':{'muster.consul':'{}'}        | uses this one itself
+            'Kind':'connect-proxy'               | no service mesh
+            'Connect':{'SidecarService':{}}      | no service mesh
+            'Port':                              | a JSON object
+            """)
+    void errorSaysWhatIsExpected(String field, String expected) {
+        assertThatThrownBy(() -> read("{'Name':'orders','Port':80,'Check':{'TTL':'30s'}," + field + "}"))
+                .isInstanceOf(Rejection.class)
+                .hasMessageContaining(expected);
+    }
+
+    @Test
+    void eachIdOfConsulHasAValidIdOfItsOwn() {
+        List<String> ids = List.of("a b", "a/b", "a-b", "_a", "a..b", "\u00fc", "x".repeat(200), "x".repeat(201));
+
+        List<PostedService> posted = ids.stream()
+                .map(id -> read("{'ID':'" + id + "','Name':'orders','Port':80,'Check':{'TTL':'30s'}}"))
+                .toList();
+
+        assertThat(posted).extracting(PostedService::name).doesNotHaveDuplicates();
+        posted.forEach(service -> Validation.forFeatureLevel(Limits.FEATURE_LEVEL)
+                .register(RegisterRequest.newBuilder()
+                        .setInstance(service.instance())
+                        .build()));
+    }
+
+    private static PostedService read(String json) {
+        return PostedService.of(Fields.parse(json.replace('\'', '"')), "10.0.0.5", "");
+    }
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.lease;
+
+import dev.muster.bridge.consul.agent.AgentIndex;
+import dev.muster.bridge.consul.agent.Registered;
+import dev.muster.core.RegistryState;
+import dev.muster.core.name.InstanceName;
+import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.MarkDown;
+import dev.muster.internal.v1.Stamp;
+import dev.muster.server.replica.Leadership;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.task.EventLoop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Marks instances of clients of Consul as down on the leader, when the lease of their check has ended. That is a fact of the
+ * replicated state, and the command fails if a heartbeat has changed the instance since. Runs on each node, whatever its settings
+ * are, because each one can become the leader. All work is confined to the event loop.
+ *
+ * <p>These clients know only one address, so the outage of one node can stop their heartbeats. Therefore an instance is marked at
+ * once only if all members have answered throughout its TTL. Otherwise it keeps its status until they have, at most for the time for
+ * which the registry holds expired leases.
+ */
+public final class MissedChecks {
+    static final Duration TICK = Duration.ofMillis(500);
+
+    /** The number of commands that may wait for their outcome. */
+    static final int MAX_PENDING = 1_000;
+
+    /** A check without heartbeats. The next heartbeat gives it another lease. */
+    private record Missed(InstanceName instance, long lease) {}
+
+    private final Replica replica;
+    private final EventLoop loop;
+    private final AgentIndex index = new AgentIndex();
+
+    private long term;
+    /** When this leader has first seen each overdue check. */
+    private Map<Missed, Long> overdueSince = Map.of();
+    /** Since when all members have answered this leader; empty if one did not the last time. */
+    private OptionalLong completeSince = OptionalLong.empty();
+
+    private boolean asking;
+    private int pending;
+
+    private MissedChecks(Replica replica, EventLoop loop) {
+        this.replica = replica;
+        this.loop = loop;
+    }
+
+    /** Starts to mark instances. It goes on until the event loop is closed. */
+    public static void start(Replica replica, EventLoop loop) {
+        loop.every(TICK, new MissedChecks(replica, loop)::tick);
+    }
+
+    private void tick() {
+        Leadership leadership = replica.leadership();
+        RegistryState state = replica.state();
+        List<Registered> instances = leadership.leads() ? index.all(state) : List.of();
+        if (instances.isEmpty() || leadership.term() != term) {
+            term = leadership.term();
+            overdueSince = Map.of();
+            completeSince = OptionalLong.empty();
+        }
+        if (!instances.isEmpty()) {
+            askMembers();
+            if (pending == 0) {
+                markOverdue(state, instances);
+            }
+        }
+    }
+
+    private void askMembers() {
+        if (asking) {
+            return;
+        }
+        long askedIn = term;
+        var unused = replica.answeringMembers()
+                .whenComplete((answering, failure) -> loop.execute(() -> {
+                    asking = false;
+                    if (failure != null || askedIn != term || !answering.containsAll(replica.members())) {
+                        completeSince = OptionalLong.empty();
+                    } else if (completeSince.isEmpty()) {
+                        completeSince = OptionalLong.of(loop.nanos());
+                    }
+                }));
+        asking = true;
+    }
+
+    private void markOverdue(RegistryState state, List<Registered> instances) {
+        long now = loop.nanos();
+        long completeMillis = TimeUnit.NANOSECONDS.toMillis(now - completeSince.orElse(now));
+        Map<Missed, Long> overdue = new HashMap<>();
+        for (Registered instance : instances) {
+            if (instance.isOverdue(state)) {
+                Missed missed = new Missed(
+                        instance.record().key(), instance.entry().check().lease());
+                long since = overdueSince.getOrDefault(missed, now);
+                overdue.put(missed, since);
+                boolean isDue = completeMillis >= instance.entry().check().ttlMillis()
+                        || TimeUnit.NANOSECONDS.toMillis(now - since)
+                                >= state.settings().getHoldMillis();
+                if (isDue && pending < MAX_PENDING) {
+                    mark(instance);
+                }
+            }
+        }
+        overdueSince = overdue;
+    }
+
+    /** Whatever the outcome is, a later tick sees whether the instance is still overdue. */
+    private void mark(Registered instance) {
+        Command command = Command.newBuilder()
+                .setStamp(
+                        Stamp.newBuilder().setTerm(term).setNode(replica.node()).setPrincipal(replica.node()))
+                .setMarkDown(MarkDown.newBuilder()
+                        .setKey(instance.record().key().toProto())
+                        .setModifyRevision(instance.record().modifyRevision())
+                        .setTtlMillis(instance.entry().check().ttlMillis()))
+                .build();
+        var unused = replica.submit(command).whenComplete((result, failure) -> loop.execute(() -> pending--));
+        pending++;
+    }
+}
