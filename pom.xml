@@ -519,6 +519,7 @@
       </activation>
       <modules>
         <module>integrations/tests/bridge-grpc-client</module>
+        <module>integrations/tests/bridge-micronaut-client</module>
         <module>integrations/tests/bridge-spring-2-clients</module>
         <module>integrations/tests/bridge-spring-clients</module>
         <module>integrations/tests/bridge-spring-4-clients</module>
