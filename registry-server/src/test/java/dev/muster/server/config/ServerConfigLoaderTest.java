@@ -174,7 +174,8 @@ final class ServerConfigLoaderTest {
                                 certificates.resolve("n2.pem"),
                                 certificates.resolve("n2-key.pem")))),
                 new Http(false, List.of("muster.example.org", "registry"), Optional.of(new HostPort("0.0.0.0", 7490))),
-                new Bridges(true, true, "eu-west_1", true, true, Optional.of(new HostPort("127.0.0.1", 53)), true, true),
+                new Bridges(
+                        true, true, "eu-west_1", true, true, Optional.of(new HostPort("127.0.0.1", 53)), true, true),
                 50,
                 Preset.WAN,
                 Duration.ofSeconds(2),

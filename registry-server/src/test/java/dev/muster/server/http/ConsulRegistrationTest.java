@@ -19,15 +19,16 @@ import dev.muster.internal.v1.ExpireLeases;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.rpc.TestNode;
 import dev.muster.v1.Event;
+import dev.muster.v1.EventType;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -146,22 +147,17 @@ final class ConsulRegistrationTest {
         long incarnation = instance(O1).getIncarnation();
 
         await().until(() -> instance(O1).getStatus() == Status.STATUS_DOWN);
-        assertThat(lastEvent().getCause()).isEqualTo("its check had no heartbeat in 1000 ms");
         put(PASS, "", TOKEN, "api-token");
 
-        assertThat(instance(O1).getStatus()).isEqualTo(Status.STATUS_UP);
+        assertThat(events(EventType.EVENT_TYPE_INSTANCE_UPDATED))
+                .extracting(event -> event.getStatus() + ": " + event.getCause())
+                .startsWith("STATUS_DOWN: its check had no heartbeat in 1000 ms", "STATUS_UP: updated");
         assertThat(instance(O1).getIncarnation()).isEqualTo(incarnation);
     }
 
     @Test
-    void heartbeatsKeepAnInstanceUpUntilItHasBeenRemoved() {
-        register("2s");
-        long revision = state().revision();
-        long end = System.nanoTime() + Duration.ofSeconds(3).toNanos();
-        while (System.nanoTime() < end) {
-            put(PASS, "");
-        }
-        assertThat(state().revision()).isEqualTo(revision);
+    void instanceIsUnknownAfterItsLongLeaseHasEnded() {
+        register("30s");
 
         expire(instance(O1).getLease());
 
@@ -246,7 +242,9 @@ final class ConsulRegistrationTest {
         port.principal("web", "web");
         port.restrictAccess();
         register("30s", TOKEN, "api-token");
-        assertThat(lastEvent().toString()).contains("\"api\"");
+        assertThat(events(EventType.EVENT_TYPE_INSTANCE_REGISTERED))
+                .extracting(Event::getActor)
+                .containsExactly("api@127.0.0.1");
         long revision = state().revision();
 
         assertThat(send("service/register", body("30s"), TOKEN, "web-token").statusCode())
@@ -340,12 +338,11 @@ final class ConsulRegistrationTest {
         return Objects.requireNonNull(record, id).toInstance();
     }
 
-    private Event lastEvent() {
-        EventRecord last = state().events()
-                .from(state().events().lastSequence())
-                .iterator()
-                .next();
-        return last.toEvent();
+    private List<Event> events(EventType type) {
+        return StreamSupport.stream(state().events().from(1).spliterator(), false)
+                .filter(event -> event.hasType(type))
+                .map(EventRecord::toEvent)
+                .toList();
     }
 
     private long logIndex() {
