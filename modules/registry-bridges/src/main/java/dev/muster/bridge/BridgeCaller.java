@@ -27,6 +27,13 @@ public interface BridgeCaller {
     View currentView();
 
     /**
+     * Returns the authenticated principal; empty for a client without credentials. Needs no permission, and does not count as a request.
+     *
+     * @throws RuntimeException with an error of the registry if the credentials are not valid
+     */
+    String identity();
+
+    /**
      * Checks that the client may send this request of the API. Executes nothing, and does not count as a request.
      *
      * @throws RuntimeException with the error of the call if the credentials are not valid or lack the permission

@@ -83,6 +83,11 @@ public final class States {
             }
 
             @Override
+            public String identity() {
+                return "";
+            }
+
+            @Override
             public void authorize(Message request) {
                 AccessGate.check(state.get().access(), "", request);
             }

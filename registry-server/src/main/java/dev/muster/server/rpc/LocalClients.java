@@ -75,6 +75,11 @@ public final class LocalClients {
         }
 
         @Override
+        public String identity() {
+            return reads.identity(caller);
+        }
+
+        @Override
         public void authorize(Message request) {
             reads.authorize(caller, state().access(), request);
         }

@@ -58,8 +58,7 @@ public final class LocalReads {
      * @throws RuntimeException with an error of the registry if the client may not read any service now
      */
     public String identify(LocalCaller client, AccessControl access) {
-        checkCertificate(client);
-        String identity = Caller.of(client, node, authenticator).identity();
+        String identity = identity(client);
         AccessGate.check(access, identity, REQUEST);
         return identity;
     }
@@ -70,8 +69,17 @@ public final class LocalReads {
      * @throws RuntimeException with an error of the registry if the credentials are not valid or lack the permission
      */
     public void authorize(LocalCaller client, AccessControl access, Message request) {
+        AccessGate.check(access, identity(client), request);
+    }
+
+    /**
+     * Returns the principal of a client, whatever it may do.
+     *
+     * @throws RuntimeException with an error of the registry if the credentials are not valid
+     */
+    public String identity(LocalCaller client) {
         checkCertificate(client);
-        AccessGate.check(access, Caller.of(client, node, authenticator).identity(), request);
+        return Caller.of(client, node, authenticator).identity();
     }
 
     private void checkCertificate(LocalCaller client) {

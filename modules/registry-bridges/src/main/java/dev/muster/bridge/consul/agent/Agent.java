@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 record Agent(String address, BridgeCaller caller, AgentIndex index) {
     /** Returns the instances. Those of the client's own principal come first, so that no other one can take the place of an id. */
     List<Registered> instances(RegistryState state) {
-        String identity = caller.currentView().identity();
+        String identity = caller.identity();
         return index.of(state, address).stream()
                 .filter(instance -> mayChange(state, identity, instance.record().service()))
                 .sorted(Comparator.comparing(instance -> !owns(state, identity, instance)))
