@@ -139,6 +139,10 @@ final class MusterClients implements Clients {
             if (open == null) {
                 generation++;
                 open = SessionsGrpc.newStub(channel).open(new Incoming(generation));
+                if (answer.isDone()) {
+                    // A channel without a connection fails the call at once, on this thread.
+                    return answer;
+                }
                 stream = open;
                 frame.setHello(ClientHello.newBuilder()
                         .setClientName("benchmark")

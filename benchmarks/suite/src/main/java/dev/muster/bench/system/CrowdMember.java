@@ -25,22 +25,19 @@ public final class CrowdMember {
     private CrowdMember() {}
 
     /** The arguments: the port of the crowd, class and JSON of the factory, the number of the first client, and how many. */
-    public static void main(String[] arguments) {
-        int exitCode = 1;
-        try {
-            // Closes only with the process, so that the log is complete when the crowd notices a failure.
-            Socket crowd = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0]));
-            Clients.Factory factory = new Gson()
-                    .fromJson(arguments[2], Class.forName(arguments[1]).asSubclass(Clients.Factory.class));
-            int count = Integer.parseInt(arguments[4]);
-            serve(crowd, factory.create(Integer.parseInt(arguments[3]), count), count);
-            exitCode = 0;
-        } catch (Exception e) {
-            e.printStackTrace();
-        } finally {
-            // The threads of the clients would keep the process alive.
-            System.exit(exitCode);
-        }
+    public static void main(String[] arguments) throws Exception {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            failure.printStackTrace();
+            System.exit(1);
+        });
+        // Closes only with the process, so that the log is complete when the crowd notices a failure.
+        Socket crowd = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0]));
+        Clients.Factory factory =
+                new Gson().fromJson(arguments[2], Class.forName(arguments[1]).asSubclass(Clients.Factory.class));
+        int count = Integer.parseInt(arguments[4]);
+        serve(crowd, factory.create(Integer.parseInt(arguments[3]), count), count);
+        // The threads of the clients would keep the process alive.
+        System.exit(0);
     }
 
     /** Renews the leases of all clients, evenly distributed over the interval, until the process ends. */

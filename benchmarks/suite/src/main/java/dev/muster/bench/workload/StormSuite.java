@@ -103,8 +103,8 @@ final class StormSuite implements Suite {
         long changes = Collections.max(cluster.metric("muster_raft_leader_changes_total"));
         trial.report(
                 workloads().get(0),
-                figures.and(Figure.ENDED_LEASES, ended)
-                        .and(Figure.LEADER_CHANGES, changes)
+                figures.and(Figure.ENDED_LEASES, (double) ended)
+                        .and(Figure.LEADER_CHANGES, (double) changes)
                         .and(Figure.FAILURES, failures));
         if (ended != 0 || changes != 0) {
             throw new IllegalStateException(ended + " leases ended and the leader changed " + changes
