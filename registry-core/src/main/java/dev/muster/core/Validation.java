@@ -470,6 +470,7 @@ public final class Validation {
         }
     }
 
+    /** Checks the id of an instance. */
     public void instanceId(String field, String id) {
         if (level == 1) {
             TextRules.checkName(field, id, Limits.MAX_NAME_CHARS);
@@ -478,6 +479,7 @@ public final class Validation {
         }
     }
 
+    /** Checks the host of an endpoint. */
     public void host(String field, String host) {
         if (level == 1) {
             TextRules.checkHost(field, host);

@@ -78,7 +78,7 @@ public final class EurekaBridge implements HttpBridge {
     }
 
     /**
-     * Only a refused registration has a body, as in Eureka. Java clients parse the body of other responses as an instance or a list
+     * Only a refused registration has a body. Java clients parse the body of other responses as an instance or a list
      * before they look at the status: with a body, they would miss the 404 that tells them to register again.
      */
     @Override

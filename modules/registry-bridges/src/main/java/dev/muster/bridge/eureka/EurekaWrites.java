@@ -147,7 +147,7 @@ final class EurekaWrites {
 
     /** Lets the reported status count again. {@code reported} replaces it, but only if there was an override. */
     CompletableFuture<UpdateResponse> endOverride(InstanceName name, Optional<String> reported) {
-        Optional<EurekaStatus> status = reported.map(text -> EurekaStatus.parse(reported));
+        Optional<EurekaStatus> status = reported.map(text -> EurekaStatus.parse(Optional.of(text)));
         return change(
                 name,
                 entry -> entry.override() == EurekaStatus.UNKNOWN
