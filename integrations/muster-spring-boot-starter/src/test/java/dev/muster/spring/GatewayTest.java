@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.client.ServiceInstance;
 import dev.muster.junit.MusterExtension;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Map;
@@ -55,7 +56,7 @@ final class GatewayTest {
         try (ConfigurableApplicationContext gateway =
                         run("--spring.cloud.gateway.server.webflux.default-filters[0]=Retry=3");
                 Socket notListening = new Socket()) {
-            notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+            notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             int port = Applications.port(gateway);
             muster.client().register(ServiceInstance.of("orders", "o1").endpoint("http", "127.0.0.1", port));
             muster.client()

@@ -112,7 +112,7 @@ public final class ServiceLists implements AutoCloseable {
         /** Completes when the first list has arrived, was refused, or is late. */
         private final CompletableFuture<ServiceView> patience;
 
-        private final ChangeDetector changes = new ChangeDetector(this::serving, onChange);
+        private final ChangeDetector<?> changes = new ChangeDetector<>(this::serving, Object::equals, onChange);
 
         private volatile @Nullable Converted converted;
 

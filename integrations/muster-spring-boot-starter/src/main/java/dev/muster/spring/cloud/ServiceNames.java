@@ -33,7 +33,7 @@ final class ServiceNames implements AutoCloseable {
     private final MusterClient client;
     private final String namespace;
     private final Duration pause;
-    private final ChangeDetector changes;
+    private final ChangeDetector<List<ServiceSummary>> changes;
     private final ScheduledExecutorService reader = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "muster-service-names");
         thread.setDaemon(true);
@@ -55,7 +55,10 @@ final class ServiceNames implements AutoCloseable {
         this.client = client;
         this.namespace = namespace;
         this.pause = pause;
-        this.changes = new ChangeDetector(() -> withInstances.getAsBoolean() ? services() : names(), onChange);
+        this.changes = new ChangeDetector<>(
+                this::services,
+                (a, b) -> withInstances.getAsBoolean() ? a.equals(b) : names(a).equals(names(b)),
+                onChange);
     }
 
     /**
@@ -78,11 +81,11 @@ final class ServiceNames implements AutoCloseable {
             }
         }
         changes.beforeRead();
-        return names();
+        return names(services());
     }
 
-    private List<String> names() {
-        return services().stream().map(ServiceSummary::service).toList();
+    private static List<String> names(List<ServiceSummary> services) {
+        return services.stream().map(ServiceSummary::service).toList();
     }
 
     /** Each service has the revision of its last change. */

@@ -86,14 +86,12 @@ final class ReportedChangesTest {
         List<Registration> services =
                 Stream.of("a", "b", "c", "d").map(ReportedChangesTest::register).toList();
         readAll();
-        // The names are compared in another way from now on.
-        assertStaysAt(1);
         readAll();
-        assertStaysAt(1);
+        assertStaysAt(0);
 
         // This list was closed.
         services.get(0).status(InstanceStatus.DRAINING);
-        assertStaysAt(2);
+        assertStaysAt(1);
     }
 
     /** Reads as a gateway does after each event. */
