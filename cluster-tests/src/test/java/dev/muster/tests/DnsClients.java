@@ -30,6 +30,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
@@ -41,6 +43,9 @@ import org.awaitility.core.ConditionFactory;
 final class DnsClients {
     private static final int WEB = 25;
     private static final int BIG = 500;
+    /** Their addresses do not fit into an answer by UDP. */
+    private static final int MEDIUM = 90;
+
     private static final int DNS_PORT_OFFSET = 3;
     private static final int NGINX = 8081;
     private static final int HAPROXY = 8082;
@@ -64,6 +69,7 @@ final class DnsClients {
                 .embedded(true)
                 .setting("election.timeout=300ms")
                 .setting("dns=on")
+                .setting("dns.zones=consul")
                 .start()) {
             new DnsClients(cluster).run();
         }
@@ -73,6 +79,7 @@ final class DnsClients {
 
     private void run() throws IOException {
         MusterClient muster = cluster.client();
+        resolveThreeTimesOverOneConnection(muster);
         CompletableFuture.allOf(IntStream.rangeClosed(1, BIG)
                         .mapToObj(number -> muster.registerAsync(ServiceInstance.of("big", "b" + number)
                                 .endpoint("http", "10.1." + number / 250 + "." + (1 + number % 250), 80)))
@@ -81,9 +88,11 @@ final class DnsClients {
         for (int number = 1; number <= WEB; number++) {
             String address = "127.0.1." + number;
             startBackend(address);
-            muster.register(ServiceInstance.of("web", "w" + number).endpoint("http", address, 8080));
+            muster.register(ServiceInstance.of("web", "w" + number)
+                    .endpoint("http", address, 8080)
+                    .metadata("tags", "v1"));
         }
-        startResolver();
+        cluster.closedWithCluster(startResolver("unbound", ports));
         startNginx();
         startHaproxy();
         startCaddy();
@@ -117,16 +126,57 @@ final class DnsClients {
         boolean hasExpired;
         do {
             hasExpired = System.nanoTime() > expired;
-            assertThat(addressesInGlibc())
+            assertThat(addressesInGlibc("web.service.muster"))
                     .as("what the resolver remembers while no node runs")
                     .hasSize(WEB);
         } while (!hasExpired);
     }
 
+    /** Each answer has one more instance, so it cannot come from the cache. The name has a dot, so the resolver asks for its end first. */
+    private void resolveThreeTimesOverOneConnection(MusterClient muster) throws IOException {
+        CompletableFuture.allOf(IntStream.range(1, MEDIUM)
+                        .mapToObj(number -> muster.registerAsync(medium(number)))
+                        .toArray(CompletableFuture[]::new))
+                .join();
+        ForeignProgram resolver = startResolver("unbound-of-one-node", ports.subList(0, 1));
+        try (resolver) {
+            for (int count = MEDIUM; count < MEDIUM + 3; count++) {
+                muster.register(medium(count));
+                Program program = new Program("unbound", () -> addressesInGlibc("medium.v2.service.muster"), count);
+                await("an answer by TCP").untilAsserted(program::assertKnowsAll);
+            }
+            assertThat(clientsOfTcpPort(ports.get(0)))
+                    .as("connections of unbound")
+                    .hasSize(1);
+        }
+    }
+
+    private static ServiceInstance medium(int number) {
+        return ServiceInstance.of("medium.v2", "m" + number).endpoint("http", "127.0.1." + number, 80);
+    }
+
+    /** Returns the ports of the clients of this port. The kernel lists a connection for a minute after its end. */
+    private static Set<Integer> clientsOfTcpPort(int server) throws IOException {
+        Set<Integer> clients = new HashSet<>();
+        for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+            Matcher socket = Pattern.compile(":(\\p{XDigit}{4}) \\p{XDigit}+:(\\p{XDigit}{4}) ")
+                    .matcher(Files.exists(table) ? Files.readString(table) : "");
+            while (socket.find()) {
+                int local = Integer.parseInt(socket.group(1), 16);
+                int remote = Integer.parseInt(socket.group(2), 16);
+                if (remote != 0 && (local == server || remote == server)) {
+                    clients.add(local == server ? remote : local);
+                }
+            }
+        }
+        return clients;
+    }
+
     private List<Program> programs(PrometheusServer prometheus) {
         return List.of(
                 new Program("Java", DnsClients::addressesInJava, WEB),
-                new Program("glibc", DnsClients::addressesInGlibc, WEB),
+                new Program("glibc", () -> addressesInGlibc("web.service.muster"), WEB),
+                new Program("glibc with a name of Consul", () -> addressesInGlibc("v1.web.service.dc1.consul"), WEB),
                 new Program(
                         "musl", () -> addresses(output(folder.resolve("musl").toString(), "web.service.muster")), WEB),
                 new Program("nginx", () -> answering(NGINX), WEB),
@@ -162,8 +212,8 @@ final class DnsClients {
                 .collect(Collectors.toSet());
     }
 
-    private static Set<String> addressesInGlibc() throws IOException {
-        return addresses(output("getent", "ahostsv4", "web.service.muster"));
+    private static Set<String> addressesInGlibc(String name) throws IOException {
+        return addresses(output("getent", "ahostsv4", name));
     }
 
     private static Set<String> addresses(String text) {
@@ -217,31 +267,40 @@ final class DnsClients {
     }
 
     private String forEachNode(String pattern) {
+        return forEach(ports, pattern);
+    }
+
+    private static String forEach(List<Integer> ports, String pattern) {
         return ports.stream().map(port -> pattern.formatted(port)).collect(Collectors.joining("\n"));
     }
 
-    /** The resolver asks any node, shortens names and changes their capitals. */
-    private void startResolver() throws IOException {
-        Path file = write("unbound.conf", """
+    /** The resolver asks any of these ports, changes the capitals of names, shortens them, and believes it if a short one is missing. */
+    private ForeignProgram startResolver(String name, List<Integer> nodes) throws IOException {
+        Path file = write(name + ".conf", """
                 server:
                   interface: 127.0.0.1
-                  directory: "%s"
+                  directory: "%1$s"
                   chroot: ""
                   username: ""
                   pidfile: ""
                   use-syslog: no
                   use-caps-for-id: yes
+                  qname-minimisation-strict: yes
                   do-not-query-localhost: no
                   domain-insecure: "muster"
+                  domain-insecure: "consul"
                   serve-expired: yes
                   serve-expired-client-timeout: 1800
                 remote-control:
                   control-enable: no
                 stub-zone:
                   name: "muster"
-                %s
-                """.formatted(folder, forEachNode("  stub-addr: 127.0.0.1@%d")));
-        start("unbound", "unbound", "-d", "-c", file.toString());
+                %2$s
+                stub-zone:
+                  name: "consul"
+                %2$s
+                """.formatted(folder, forEach(nodes, "  stub-addr: 127.0.0.1@%d")));
+        return ForeignProgram.start(folder, name, List.of("unbound", "-d", "-c", file.toString()));
     }
 
     private void startNginx() throws IOException {

@@ -7,6 +7,7 @@ import dev.muster.bridge.HttpBridge;
 import dev.muster.bridge.consul.ConsulBridge;
 import dev.muster.bridge.consul.agent.AgentBridge;
 import dev.muster.bridge.dns.DnsPort;
+import dev.muster.bridge.dns.Zones;
 import dev.muster.bridge.eureka.EurekaBridge;
 import dev.muster.bridge.xds.DiscoveryService;
 import dev.muster.config.HostPort;
@@ -59,7 +60,7 @@ final class Bridges implements AutoCloseable {
                 ? Optional.of(new DiscoveryService(clients::currentCaller, Statuses::of))
                 : Optional.empty();
         xds.ifPresent(rpc::add);
-        this.dns = config.bridges().dns() ? open(config.listenDns(), clients) : Optional.empty();
+        this.dns = config.bridges().dns() ? openDns(config, clients) : Optional.empty();
     }
 
     /** Adds the bridges to the client port, and opens the ports that they have themselves. */
@@ -67,10 +68,12 @@ final class Bridges implements AutoCloseable {
         return new Bridges(config, rpc, clients);
     }
 
-    private Optional<DnsPort> open(HostPort address, LocalClients clients) {
+    private Optional<DnsPort> openDns(ServerConfig config, LocalClients clients) {
+        HostPort address = config.listenDns();
         try {
             DnsPort port = DnsPort.open(
                     new InetSocketAddress(address.host(), address.port()),
+                    new Zones(config.bridges().dnsZones(), config.bridges().consulDatacenter(), System::nanoTime),
                     FileDescriptors.DNS_PORT::maxConnections,
                     client -> clients.client(new LocalCaller(client, "", null, null)));
             LOG.info("the DNS port is open at {}", address);

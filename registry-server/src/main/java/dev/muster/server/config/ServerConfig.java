@@ -123,6 +123,7 @@ public record ServerConfig(
      * @param consulDatacenter the name of the data center for clients of Consul, by HTTP and DNS; in lower case
      * @param consulRegistration whether clients of Consul may also register themselves
      * @param dnsListen the address of the DNS port; empty if it follows from that of the client port
+     * @param dnsZones the further zones of DNS, which have the names of Consul; in lower case
      * @param xdsAnonymous whether clients of xDS need no certificate in mode {@link TlsMode#REQUIRE}; false without {@code xds}
      */
     public record Bridges(
@@ -132,8 +133,14 @@ public record ServerConfig(
             boolean consulRegistration,
             boolean dns,
             Optional<HostPort> dnsListen,
+            List<String> dnsZones,
             boolean xds,
-            boolean xdsAnonymous) {}
+            boolean xdsAnonymous) {
+        /** Copies the list. */
+        public Bridges {
+            dnsZones = List.copyOf(dnsZones);
+        }
+    }
 
     /**
      * The conditions for writing a snapshot. One of them is sufficient. All count from the last snapshot.

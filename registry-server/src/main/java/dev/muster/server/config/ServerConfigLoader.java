@@ -78,6 +78,7 @@ public final class ServerConfigLoader {
                         consulRegistration(),
                         settings.get(SettingKeys.DNS),
                         settings.optional(SettingKeys.DNS_LISTEN),
+                        settings.optional(SettingKeys.DNS_ZONES).orElse(List.of()),
                         settings.get(SettingKeys.XDS),
                         anonymousXds()),
                 settings.get(SettingKeys.LIMIT_REQUESTS),

@@ -78,7 +78,7 @@ final class ServerConfigLoaderTest {
                         false,
                         ServerConfig.Tls.OFF,
                         new Http(true, List.of(), Optional.empty()),
-                        new Bridges(false, false, "dc1", false, false, Optional.empty(), false, false),
+                        new Bridges(false, false, "dc1", false, false, Optional.empty(), List.of(), false, false),
                         100_000,
                         Preset.LAN,
                         Duration.ofMillis(500),
@@ -128,6 +128,7 @@ final class ServerConfigLoaderTest {
         values.put("consul.registration", "on");
         values.put("dns", "on");
         values.put("dns.listen", "127.0.0.1:53");
+        values.put("dns.zones", "Consul., sd.example.org");
         values.put("xds", "on");
         values.put("xds.anonymous", "on");
         values.put("limit.requests", "50");
@@ -175,7 +176,15 @@ final class ServerConfigLoaderTest {
                                 certificates.resolve("n2-key.pem")))),
                 new Http(false, List.of("muster.example.org", "registry"), Optional.of(new HostPort("0.0.0.0", 7490))),
                 new Bridges(
-                        true, true, "eu-west_1", true, true, Optional.of(new HostPort("127.0.0.1", 53)), true, true),
+                        true,
+                        true,
+                        "eu-west_1",
+                        true,
+                        true,
+                        Optional.of(new HostPort("127.0.0.1", 53)),
+                        List.of("consul", "sd.example.org"),
+                        true,
+                        true),
                 50,
                 Preset.WAN,
                 Duration.ofSeconds(2),
@@ -264,6 +273,7 @@ final class ServerConfigLoaderTest {
                 consul.registration: on
                 dns: on
                 dns.listen: 127.0.0.1:53
+                dns.zones: consul, sd.example.org
                 xds: on
                 xds.anonymous: on
                 limit:
@@ -314,7 +324,8 @@ final class ServerConfigLoaderTest {
                                         "tls.key",
                                         "http.hosts",
                                         "http.monitoring",
-                                        "dns.listen")
+                                        "dns.listen",
+                                        "dns.zones")
                                 .contains(key))
                         .toList());
         assertThat(effective.describe().lines())

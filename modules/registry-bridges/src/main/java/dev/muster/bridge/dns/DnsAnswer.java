@@ -7,23 +7,57 @@ import java.util.List;
  * What the server knows about a name. Immutable.
  *
  * @param answers the records of the type that was asked for
+ * @param authority the record of the zone, if there are no answers
  * @param additional records that the client probably asks for next
  * @param rotates whether the answers have no order, so that clients that use only the first ones share the load
  */
-record DnsAnswer(ResponseCode code, List<ResourceRecord> answers, List<ResourceRecord> additional, boolean rotates) {
+record DnsAnswer(
+        ResponseCode code,
+        List<ResourceRecord> answers,
+        List<ResourceRecord> authority,
+        List<ResourceRecord> additional,
+        boolean rotates) {
     /** The name exists, and has no records of this type. */
     static final DnsAnswer NO_RECORDS = of(ResponseCode.NO_ERROR);
 
+    static final DnsAnswer NO_SUCH_NAME = of(ResponseCode.NO_SUCH_NAME);
+
     static DnsAnswer of(ResponseCode code) {
-        return new DnsAnswer(code, List.of(), List.of(), false);
+        return new DnsAnswer(code, List.of(), List.of(), List.of(), false);
+    }
+
+    static DnsAnswer of(List<ResourceRecord> answers, List<ResourceRecord> additional) {
+        return new DnsAnswer(ResponseCode.NO_ERROR, answers, List.of(), additional, false);
     }
 
     static DnsAnswer addresses(List<ResourceRecord> addresses) {
-        return new DnsAnswer(ResponseCode.NO_ERROR, addresses, List.of(), true);
+        return new DnsAnswer(ResponseCode.NO_ERROR, addresses, List.of(), List.of(), true);
     }
 
-    /** Whether the answer is about a name of the zone. */
+    /** Answers for a name from {@link Names#of}. {@code labels} are those before its domain. */
+    static DnsAnswer ofAddressName(List<String> labels, int type) {
+        if (labels.isEmpty()) {
+            return NO_RECORDS;
+        }
+        byte[] address = labels.size() == 1 ? Names.parse(labels.get(0)) : null;
+        if (address == null) {
+            return NO_SUCH_NAME;
+        }
+        ResourceRecord record = ResourceRecord.address(ResourceRecord.ASKED_NAME, address);
+        return record.type() == type || type == RecordType.ANY ? addresses(List.of(record)) : NO_RECORDS;
+    }
+
+    DnsAnswer withAuthority(ResourceRecord zone) {
+        return new DnsAnswer(code, answers, List.of(zone), additional, rotates);
+    }
+
+    /** Whether the answer is about a name of a zone. */
     boolean isAuthoritative() {
         return code == ResponseCode.NO_ERROR || code == ResponseCode.NO_SUCH_NAME;
+    }
+
+    /** Whether the answer says that the name, or its records of this type, do not exist. */
+    boolean isNegative() {
+        return isAuthoritative() && answers.isEmpty();
     }
 }

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -17,20 +18,25 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,14 +66,23 @@ public final class DnsPort implements AutoCloseable {
     private final Function<String, BridgeCaller> callers;
     private final DnsResponder responder;
     private final InetSocketAddress address;
-    /** Confined to the thread. */
-    private int connections;
+    private final AddressSockets addressSockets;
 
-    private DnsPort(InetSocketAddress address, IntSupplier maxConnections, Function<String, BridgeCaller> callers)
+    // The thread owns the following fields.
+    private int connections;
+    private int delayed;
+
+    /** {@code hostAddresses} returns the addresses for which the wildcard address stands. */
+    DnsPort(
+            InetSocketAddress address,
+            Zones zones,
+            IntSupplier maxConnections,
+            Function<String, BridgeCaller> callers,
+            Supplier<List<InetAddress>> hostAddresses)
             throws IOException {
         this.maxConnections = maxConnections;
         this.callers = callers;
-        this.responder = new DnsResponder(callers, new SplittableRandom());
+        this.responder = new DnsResponder(zones, callers, new SplittableRandom());
         Channel tcp = bind(new ServerBootstrap()
                 .group(thread)
                 .channel(NioServerSocketChannel.class)
@@ -77,11 +92,15 @@ public final class DnsPort implements AutoCloseable {
                 .childHandler(new Connection())
                 .bind(address));
         this.address = (InetSocketAddress) tcp.localAddress();
-        var unused = bind(new Bootstrap()
-                .group(thread)
-                .channel(NioDatagramChannel.class)
-                .handler(new Datagrams())
-                .bind(this.address));
+        Bootstrap udp =
+                new Bootstrap().group(thread).channel(NioDatagramChannel.class).handler(new Datagrams());
+        this.addressSockets = new AddressSockets(udp, this.address.getPort(), hostAddresses);
+        if (this.address.getAddress().isAnyLocalAddress()) {
+            // Unlike SO_REUSEADDR, this shares the port only with sockets of the same user.
+            udp.option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
+            thread.submit(addressSockets::update).awaitUninterruptibly();
+        }
+        var unused = bind(udp.bind(this.address));
     }
 
     /**
@@ -91,9 +110,9 @@ public final class DnsPort implements AutoCloseable {
      * @param callers returns the client with this IP address, which has no credentials
      */
     public static DnsPort open(
-            InetSocketAddress address, IntSupplier maxConnections, Function<String, BridgeCaller> callers)
+            InetSocketAddress address, Zones zones, IntSupplier maxConnections, Function<String, BridgeCaller> callers)
             throws IOException {
-        return new DnsPort(address, maxConnections, callers);
+        return new DnsPort(address, zones, maxConnections, callers, AddressSockets::ofThisHost);
     }
 
     private Channel bind(ChannelFuture binding) throws IOException {
@@ -119,14 +138,17 @@ public final class DnsPort implements AutoCloseable {
         return client.getAddress().getHostAddress();
     }
 
+    @Sharable
     private final class Datagrams extends SimpleChannelInboundHandler<DatagramPacket> {
-        private int delayed;
-
         @Override
         protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
             InetSocketAddress client = packet.sender();
+            InetAddress server = packet.recipient().getAddress();
+            if (server.isAnyLocalAddress()) {
+                addressSockets.onOtherAddress(client.getAddress());
+            }
             responder
-                    .overUdp(ByteBufUtil.getBytes(packet.content()), host(client))
+                    .overUdp(ByteBufUtil.getBytes(packet.content()), host(client), server)
                     .ifPresent(response -> respond(context, response, client));
         }
 
@@ -210,7 +232,8 @@ public final class DnsPort implements AutoCloseable {
                 return;
             }
             InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
-            Optional<byte[]> response = responder.overTcp(query, host(client));
+            InetSocketAddress server = (InetSocketAddress) context.channel().localAddress();
+            Optional<byte[]> response = responder.overTcp(query, host(client), server.getAddress());
             if (response.isEmpty()) {
                 var unused = context.close();
                 return;

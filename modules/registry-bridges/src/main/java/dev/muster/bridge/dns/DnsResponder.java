@@ -2,6 +2,7 @@
 package dev.muster.bridge.dns;
 
 import dev.muster.bridge.BridgeCaller;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,25 +18,26 @@ final class DnsResponder {
 
     private final Function<String, BridgeCaller> callers;
     private final RandomGenerator random;
-    private final Zone zone = new Zone();
+    private final Zones zones;
 
     /** {@code callers} returns the client with this IP address. */
-    DnsResponder(Function<String, BridgeCaller> callers, RandomGenerator random) {
+    DnsResponder(Zones zones, Function<String, BridgeCaller> callers, RandomGenerator random) {
+        this.zones = zones;
         this.callers = callers;
         this.random = random;
     }
 
-    /** Returns the response over UDP; empty if the message is no query. */
-    Optional<byte[]> overUdp(byte[] message, String client) {
-        return respond(message, client, true);
+    /** Returns the response over UDP; empty if the message is no query. {@code server} is the address of the socket. */
+    Optional<byte[]> overUdp(byte[] message, String client, InetAddress server) {
+        return respond(message, client, server, true);
     }
 
     /** Returns the response over TCP; empty if the message is no query. */
-    Optional<byte[]> overTcp(byte[] message, String client) {
-        return respond(message, client, false);
+    Optional<byte[]> overTcp(byte[] message, String client, InetAddress server) {
+        return respond(message, client, server, false);
     }
 
-    private Optional<byte[]> respond(byte[] message, String client, boolean isUdp) {
+    private Optional<byte[]> respond(byte[] message, String client, InetAddress server, boolean isUdp) {
         if (message.length < DnsQuery.HEADER_BYTES) {
             return Optional.empty();
         }
@@ -54,20 +56,21 @@ final class DnsResponder {
         }
         int udpBytes =
                 Math.min(Math.max(query.payloadBytes(), DnsResponse.MIN_PAYLOAD_BYTES), DnsResponse.MAX_UDP_BYTES);
-        return Optional.of(
-                DnsResponse.write(query, answer(query, client), isUdp ? udpBytes : DnsResponse.MAX_TCP_BYTES, random));
+        return Optional.of(DnsResponse.write(
+                query, answer(query, client, server), isUdp ? udpBytes : DnsResponse.MAX_TCP_BYTES, random));
     }
 
-    private DnsAnswer answer(DnsQuery query, String client) {
+    private DnsAnswer answer(DnsQuery query, String client, InetAddress server) {
         if (query.version() != 0) {
             return DnsAnswer.of(ResponseCode.BAD_VERSION);
         }
-        if (query.recordClass() != ResourceRecord.INTERNET || !Zone.contains(query.labels())) {
+        Zone zone = zones.of(query.labels());
+        if (query.recordClass() != ResourceRecord.INTERNET || zone == null) {
             return DnsAnswer.of(ResponseCode.REFUSED);
         }
         try {
             return zone.answer(
-                    query.labels(), query.type(), callers.apply(client).view());
+                    query.labels(), query.type(), callers.apply(client).view(), server);
         } catch (RuntimeException e) {
             // Clients keep what they know after this code, and remove all servers after an empty answer.
             LOG.debug("a DNS query of {} was not answered", client, e);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.dns;
 
-import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,28 +24,7 @@ final class DnsResponse {
 
     private static final int EXTENSION_BYTES = 11;
 
-    /** With this record, resolvers keep a negative answer for a second (RFC 2308). */
-    private static final ResourceRecord START_OF_AUTHORITY = startOfAuthority(Names.encode(Names.ZONE));
-
     private DnsResponse() {}
-
-    /** Returns the record of the zone under another name. */
-    static ResourceRecord startOfAuthority(ByteString name) {
-        // Serial number, refresh, retry, expire and the time for negative answers.
-        ByteString times = ByteString.copyFrom(ByteBuffer.allocate(20)
-                .putInt(1)
-                .putInt(1)
-                .putInt(1)
-                .putInt(1)
-                .putInt(1)
-                .flip());
-        return new ResourceRecord(
-                name,
-                RecordType.SOA,
-                Names.encode(Names.ZONE)
-                        .concat(Names.encode("hostmaster." + Names.ZONE))
-                        .concat(times));
-    }
 
     /** Returns a response without a question, for a message that is not a valid query. */
     static byte[] write(DnsQuery.Header header, ResponseCode code) {
@@ -62,8 +40,7 @@ final class DnsResponse {
         List<ResourceRecord> answers =
                 fitting(answer.rotates() ? rotated(answer.answers(), random) : answer.answers(), room);
         boolean isTruncated = answers.size() < answer.answers().size();
-        boolean isNegative = answer.isAuthoritative() && answer.answers().isEmpty();
-        List<ResourceRecord> authority = isNegative ? List.of(START_OF_AUTHORITY) : List.of();
+        List<ResourceRecord> authority = fitting(answer.authority(), room);
         List<ResourceRecord> additional = isTruncated ? List.of() : fitting(answer.additional(), room - size(answers));
 
         ByteBuffer out = ByteBuffer.allocate(maxBytes - room + size(answers) + size(authority) + size(additional));

@@ -5,12 +5,16 @@ import com.google.protobuf.ByteString;
 import io.netty.util.NetUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes names of DNS, and addresses as names. Stateless. */
+/** Encodes and divides names of DNS, and turns addresses into names. Stateless. */
 final class Names {
-    static final String ZONE = "muster";
-    /** Names of addresses are below this one. They contain the address, so nothing has to be stored for them. */
+    /** Names of services are below this label. */
+    static final String SERVICES = "service";
+    /** The protocol in a name of RFC 2782. */
+    static final String TCP = "_tcp";
+    /** Names of addresses are below this label. They contain the address, so nothing has to be stored for them. */
     static final String ADDRESSES = "addr";
 
     private Names() {}
@@ -29,14 +33,26 @@ final class Names {
         return encoded.toByteString();
     }
 
+    static String last(List<String> labels) {
+        return labels.get(labels.size() - 1);
+    }
+
+    static List<String> last(List<String> labels, int count) {
+        return labels.subList(labels.size() - count, labels.size());
+    }
+
+    static List<String> withoutLast(List<String> labels, int count) {
+        return labels.subList(0, labels.size() - count);
+    }
+
     /** Returns the bytes of an IP address; null if the host is a name. */
     static byte @Nullable [] address(String host) {
         return NetUtil.createByteArrayFromIpAddressString(host);
     }
 
-    /** Returns the name that stands for the address, such as {@code 0a000005.addr.muster}. */
-    static String of(byte[] address) {
-        return HexFormat.of().formatHex(address) + "." + ADDRESSES + "." + ZONE;
+    /** Returns the name that stands for the address in this domain, such as {@code 0a000005.addr.muster}. */
+    static String of(byte[] address, String domain) {
+        return HexFormat.of().formatHex(address) + "." + domain;
     }
 
     /** Returns the address in the first label of a name from {@link #of}; null if it contains none. */

@@ -4,6 +4,7 @@ package dev.muster.bridge.dns;
 /** The numbers of the types of records that this server knows. */
 final class RecordType {
     static final int A = 1;
+    static final int NS = 2;
     static final int SOA = 6;
     static final int AAAA = 28;
     static final int SRV = 33;

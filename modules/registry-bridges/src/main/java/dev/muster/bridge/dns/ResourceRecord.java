@@ -15,9 +15,17 @@ record ResourceRecord(ByteString name, int type, ByteString data) {
 
     static final int INTERNET = 1;
 
+    static final int IPV4_BYTES = 4;
+
     private static final int FIXED_BYTES = 10;
     /** Clients see a change after this time. Some of them take 0 for a second, too. */
     private static final int TTL_SECONDS = 1;
+
+    /** Returns a record of type A or AAAA. */
+    static ResourceRecord address(ByteString name, byte[] address) {
+        return new ResourceRecord(
+                name, address.length == IPV4_BYTES ? RecordType.A : RecordType.AAAA, ByteString.copyFrom(address));
+    }
 
     int size() {
         return name.size() + FIXED_BYTES + data.size();

@@ -2,6 +2,7 @@
 package dev.muster.bridge.dns;
 
 import com.google.protobuf.ByteString;
+import dev.muster.bridge.ConsulTags;
 import dev.muster.bridge.Instances;
 import dev.muster.core.Limits;
 import dev.muster.core.catalog.InstanceRecord;
@@ -32,8 +33,6 @@ record ServiceRecords(
     /** More than the largest message can contain. */
     private static final int MAX_INSTANCES = 4_096;
 
-    private static final int IPV4_BYTES = 4;
-
     /** The objects of a record, without the bytes of its name and its data. */
     private static final int RECORD_BYTES = 120;
 
@@ -42,8 +41,20 @@ record ServiceRecords(
 
     private record Server(Endpoint endpoint, int weight) {}
 
-    /** {@code endpoint} is the name of an endpoint; an empty one means the one for clients that expect only one. */
-    static ServiceRecords of(ServiceEntry service, String endpoint) {
+    /**
+     * What a name selects of a service.
+     *
+     * @param endpoint the name of an endpoint; empty for the one of clients that expect only one
+     * @param tag the tag that instances need; empty for all instances
+     * @param addressDomain the domain for the names of servers that have an IP address
+     */
+    record Selection(String endpoint, String tag, String addressDomain) {
+        boolean includes(Instance instance) {
+            return tag.isEmpty() || ConsulTags.contain(ConsulTags.of(instance), tag);
+        }
+    }
+
+    static ServiceRecords of(ServiceEntry service, Selection selection) {
         List<Server> found = new ArrayList<>();
         for (InstanceRecord record : service.instances()) {
             if (found.size() == MAX_INSTANCES) {
@@ -51,8 +62,9 @@ record ServiceRecords(
             }
             if (record.serving()) {
                 Instance instance = record.toInstance();
-                if (Instances.takesRequests(instance)) {
-                    endpoint(instance, endpoint).ifPresent(at -> found.add(new Server(at, instance.getWeight())));
+                if (Instances.takesRequests(instance) && selection.includes(instance)) {
+                    endpoint(instance, selection.endpoint())
+                            .ifPresent(at -> found.add(new Server(at, instance.getWeight())));
                 }
             }
         }
@@ -63,7 +75,7 @@ record ServiceRecords(
         for (Server server : found) {
             String host = server.endpoint().getHost();
             byte[] address = Names.address(host);
-            String target = address == null ? host : Names.of(address);
+            String target = address == null ? host : Names.of(address, selection.addressDomain());
             if (address != null) {
                 addresses.put(target, address);
             }
@@ -74,7 +86,7 @@ record ServiceRecords(
                 addresses(addresses, false),
                 List.copyOf(servers),
                 addresses.entrySet().stream()
-                        .map(named -> address(Names.encode(named.getKey()), named.getValue()))
+                        .map(named -> ResourceRecord.address(Names.encode(named.getKey()), named.getValue()))
                         .toList());
     }
 
@@ -98,14 +110,9 @@ record ServiceRecords(
 
     private static List<ResourceRecord> addresses(Map<String, byte[]> addresses, boolean isIpv4) {
         return addresses.values().stream()
-                .filter(address -> (address.length == IPV4_BYTES) == isIpv4)
-                .map(address -> address(ResourceRecord.ASKED_NAME, address))
+                .filter(address -> (address.length == ResourceRecord.IPV4_BYTES) == isIpv4)
+                .map(address -> ResourceRecord.address(ResourceRecord.ASKED_NAME, address))
                 .toList();
-    }
-
-    static ResourceRecord address(ByteString name, byte[] address) {
-        return new ResourceRecord(
-                name, address.length == IPV4_BYTES ? RecordType.A : RecordType.AAAA, ByteString.copyFrom(address));
     }
 
     private static ResourceRecord server(String target, int port, int weight) {

@@ -1,133 +1,84 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.dns;
 
-import dev.muster.bridge.BoundedCache;
+import com.google.protobuf.ByteString;
 import dev.muster.bridge.View;
-import dev.muster.core.catalog.ServiceEntry;
-import dev.muster.core.name.ServiceName;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The names of the zone {@code muster}. Confined to one thread.
+ * A zone: the records at its top, and a {@link Naming} for the names below. Confined to one thread.
  *
- * <ul>
- *   <li>{@code orders.service.muster}: a service of the default namespace
- *   <li>{@code orders.test.ns.muster}: a service of the namespace "test"
- *   <li>{@code _orders._tcp.service.muster}: the same service, as RFC 2782 names it
- *   <li>{@code _grpc._tcp.orders.service.muster}: the endpoints with the name "grpc"
- *   <li>{@code 0a000005.addr.muster}: the address 10.0.0.5
- * </ul>
- *
- * <p>Resolvers ask for the upper parts of a name first, and conclude from a missing one that there is nothing below it. So only
- * names that cannot have others below them are missing.
+ * <p>Resolvers ask for the upper parts of a name first, and conclude from a missing one that there is nothing below it (RFC 8020). So
+ * a name that has others below it exists, also if it has no records.
  */
 final class Zone {
-    private static final String SERVICES = "service";
-    private static final String NAMESPACES = "ns";
-    private static final String TCP = "_tcp";
-    /** No record has it. */
-    private static final int NO_TYPE = 0;
+    private final String name;
+    private final List<String> top;
+    private final Naming naming;
+    /** With this record, resolvers keep a negative answer for a second (RFC 2308). */
+    private final ResourceRecord authority;
 
-    private final BoundedCache<Key, Cached> cache = new BoundedCache<>();
-
-    private record Key(ServiceName service, String endpoint) {}
-
-    /** Contains no state, which would otherwise stay in memory after the last client has gone. */
-    private record Cached(long epoch, long revision, ServiceRecords records) {}
-
-    /** {@code labels} are the parts of the name in lower case. */
-    DnsAnswer answer(List<String> labels, int type, View view) {
-        if (!contains(labels)) {
-            return DnsAnswer.of(ResponseCode.REFUSED);
-        }
-        List<String> rest = withoutLast(labels);
-        if (rest.isEmpty()) {
-            return type == RecordType.SOA
-                    ? new DnsAnswer(
-                            ResponseCode.NO_ERROR,
-                            List.of(DnsResponse.startOfAuthority(ResourceRecord.ASKED_NAME)),
-                            List.of(),
-                            false)
-                    : DnsAnswer.NO_RECORDS;
-        }
-        List<String> below = withoutLast(rest);
-        return switch (rest.get(rest.size() - 1)) {
-            case SERVICES -> services(ServiceName.DEFAULT_NAMESPACE, below, type, view);
-            case NAMESPACES ->
-                below.isEmpty()
-                        ? DnsAnswer.NO_RECORDS
-                        : services(below.get(below.size() - 1), withoutLast(below), type, view);
-            case Names.ADDRESSES -> below.isEmpty() ? DnsAnswer.NO_RECORDS : address(below, type);
-            default -> DnsAnswer.of(ResponseCode.NO_SUCH_NAME);
-        };
+    Zone(String name, Naming naming) {
+        this.name = name;
+        this.top = List.of(name.split("\\.", -1));
+        this.naming = naming;
+        this.authority = startOfAuthority(Names.encode(name));
     }
 
-    static boolean contains(List<String> labels) {
-        return !labels.isEmpty() && labels.get(labels.size() - 1).equals(Names.ZONE);
+    /** The number of labels in the name of the zone. */
+    int depth() {
+        return top.size();
     }
 
-    private static DnsAnswer address(List<String> labels, int type) {
-        byte[] address = labels.size() == 1 ? Names.parse(labels.get(0)) : null;
-        if (address == null) {
-            return DnsAnswer.of(ResponseCode.NO_SUCH_NAME);
-        }
-        ResourceRecord record = ServiceRecords.address(ResourceRecord.ASKED_NAME, address);
-        return record.type() == type || type == RecordType.ANY
-                ? DnsAnswer.addresses(List.of(record))
-                : DnsAnswer.NO_RECORDS;
+    boolean contains(List<String> labels) {
+        return labels.size() >= depth() && Names.last(labels, depth()).equals(top);
     }
 
-    private DnsAnswer services(String namespace, List<String> labels, int type, View view) {
-        int tcp = labels.indexOf(TCP);
-        int last = labels.size() - 1;
-        if (labels.isEmpty() || (tcp == 0 && last == 0)) {
-            return DnsAnswer.NO_RECORDS;
-        }
-        if (tcp < 0) {
-            return service(namespace, String.join(".", labels), "", type, view);
-        }
-        if (tcp == 0) {
-            return service(namespace, String.join(".", labels.subList(1, labels.size())), "", NO_TYPE, view);
-        }
-        String first = labels.get(0);
-        int servers = type == RecordType.SRV ? type : NO_TYPE;
-        if (first.startsWith("_") && tcp == last) {
-            return service(namespace, String.join(".", labels.subList(0, tcp)).substring(1), "", servers, view);
-        }
-        if (first.startsWith("_") && tcp == 1) {
-            String service = String.join(".", labels.subList(2, labels.size()));
-            return service(namespace, service, first.substring(1), servers, view);
-        }
-        return DnsAnswer.of(ResponseCode.NO_SUCH_NAME);
+    /**
+     * Answers a query for a name of this zone.
+     *
+     * @param labels the parts of the name in lower case
+     * @param server the address to which the query was sent; the wildcard address if that is not known
+     */
+    DnsAnswer answer(List<String> labels, int type, View view, InetAddress server) {
+        List<String> below = Names.withoutLast(labels, depth());
+        DnsAnswer answer = below.isEmpty() ? atTop(type, server) : naming.answer(below, type, view);
+        return answer.isNegative() ? answer.withAuthority(authority) : answer;
     }
 
-    private DnsAnswer service(String namespace, String service, String endpoint, int type, View view) {
-        ServiceEntry found = view.service(ServiceName.of(namespace, service));
-        return found == null ? DnsAnswer.of(ResponseCode.NO_SUCH_NAME) : answer(records(found, endpoint, view), type);
-    }
-
-    private static DnsAnswer answer(ServiceRecords records, int type) {
+    private DnsAnswer atTop(int type, InetAddress server) {
         return switch (type) {
-            case RecordType.A, RecordType.ANY -> DnsAnswer.addresses(records.ipv4());
-            case RecordType.AAAA -> DnsAnswer.addresses(records.ipv6());
-            case RecordType.SRV -> new DnsAnswer(ResponseCode.NO_ERROR, records.servers(), records.targets(), false);
+            case RecordType.SOA -> DnsAnswer.of(List.of(startOfAuthority(ResourceRecord.ASKED_NAME)), List.of());
+            case RecordType.NS ->
+                server.isAnyLocalAddress()
+                        ? DnsAnswer.of(ResponseCode.SERVER_FAILURE)
+                        : nameServer(server.getAddress());
             default -> DnsAnswer.NO_RECORDS;
         };
     }
 
-    private ServiceRecords records(ServiceEntry service, String endpoint, View view) {
-        Key key = new Key(service.name(), endpoint);
-        long epoch = view.state().epochId();
-        Cached known = cache.get(key);
-        if (known == null || known.epoch() != epoch || known.revision() != service.revision()) {
-            known = new Cached(epoch, service.revision(), ServiceRecords.of(service, endpoint));
-            long keyBytes = BoundedCache.bytesOf(List.of(service.namespace(), service.service(), endpoint));
-            cache.put(key, known, keyBytes + known.records().bytes());
-        }
-        return known.records();
+    /** A node names only itself, because it does not know whether and where the others serve DNS. */
+    private DnsAnswer nameServer(byte[] address) {
+        ByteString target = Names.encode(Names.of(address, naming.addressDomain()));
+        return DnsAnswer.of(
+                List.of(new ResourceRecord(ResourceRecord.ASKED_NAME, RecordType.NS, target)),
+                List.of(ResourceRecord.address(target, address)));
     }
 
-    private static List<String> withoutLast(List<String> labels) {
-        return labels.subList(0, labels.size() - 1);
+    private ResourceRecord startOfAuthority(ByteString owner) {
+        // Serial number, refresh, retry, expire and the time for negative answers.
+        ByteString times = ByteString.copyFrom(ByteBuffer.allocate(20)
+                .putInt(1)
+                .putInt(1)
+                .putInt(1)
+                .putInt(1)
+                .putInt(1)
+                .flip());
+        return new ResourceRecord(
+                owner,
+                RecordType.SOA,
+                Names.encode(name).concat(Names.encode("hostmaster." + name)).concat(times));
     }
 }

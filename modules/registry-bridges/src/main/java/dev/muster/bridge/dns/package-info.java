@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A name server for the zone {@code muster}. Start with {@link dev.muster.bridge.dns.Zone}, which knows the names, and
+ * A name server for the zone {@code muster}, and for zones with the names of Consul. Start with {@link dev.muster.bridge.dns.Zones} and
  * {@link dev.muster.bridge.dns.DnsPort}.
  */
 @NullMarked

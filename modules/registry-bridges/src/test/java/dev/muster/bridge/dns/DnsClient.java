@@ -73,6 +73,18 @@ final class DnsClient {
         }
     }
 
+    /** Sends a query from 127.0.0.1, and returns the address from which the response comes. */
+    static InetAddress sourceOfAnswer(InetAddress server, int port) throws IOException {
+        byte[] query = query("muster", RecordType.SOA, 0, 0);
+        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.send(new java.net.DatagramPacket(query, query.length, server, port));
+            java.net.DatagramPacket received = new java.net.DatagramPacket(new byte[512], 512);
+            socket.receive(received);
+            return received.getAddress();
+        }
+    }
+
     /** Sends several queries at once over one connection. */
     List<Answer> tcp(byte[]... queries) throws IOException {
         try (Connection connection = connect()) {
@@ -158,6 +170,7 @@ final class DnsClient {
                 case RecordType.SRV ->
                     data.readUnsignedShort() + " " + data.readUnsignedShort() + " " + data.readUnsignedShort() + " "
                             + DefaultDnsRecordDecoder.decodeName(data);
+                case RecordType.NS -> DefaultDnsRecordDecoder.decodeName(data);
                 default -> record.name();
             };
         } catch (UnknownHostException e) {

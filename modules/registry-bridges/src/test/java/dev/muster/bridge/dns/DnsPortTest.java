@@ -11,8 +11,13 @@ import dev.muster.bridge.Contact;
 import dev.muster.bridge.States;
 import dev.muster.bridge.dns.DnsClient.Answer;
 import dev.muster.core.RegistryState;
+import dev.muster.core.access.AccessControl;
+import dev.muster.v1.AccessRole;
+import dev.muster.v1.AccessRule;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
+import dev.muster.v1.Permission;
+import dev.muster.v1.Principal;
 import dev.muster.v1.Status;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -29,13 +34,17 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class DnsPortTest {
     private static final int NO_ERROR = 0;
@@ -46,22 +55,26 @@ final class DnsPortTest {
 
     private volatile RegistryState state = States.of(List.of(
             instance("orders", "o1", "10.0.0.5", 8080)
+                    .putMetadata("tags", "v1,Edge,a.b")
                     .addEndpoints(endpoint("grpc", "10.0.0.5", 9090))
                     .build(),
-            instance("orders", "o2", "fd00::6", 8080).setWeight(50).build(),
+            instance("orders", "o2", "fd00::6", 8080)
+                    .setWeight(50)
+                    .putMetadata("tags", "v2")
+                    .build(),
             instance("orders", "o3", "orders-3.example", 8080).build(),
             instance("orders", "o4", "10.0.0.7", 8080)
                     .setStatus(Status.STATUS_DRAINING)
+                    .putMetadata("tags", "v1")
                     .build(),
             instance("orders", "o5", "10.0.0.8", 8080).setWeight(0).build(),
             instance("idle", "i1", "10.0.0.9", 80).setStatus(Status.STATUS_DOWN).build(),
             instance("com.example.billing", "b1", "10.0.0.1", 80).build(),
-            instance("orders", "t1", "10.0.9.1", 80)
-                    .setKey(InstanceKey.newBuilder()
-                            .setNamespace("test")
-                            .setService("orders")
-                            .setId("t1"))
-                    .build()));
+            inNamespace("test", "orders", "10.0.9.1"),
+            inNamespace("eu.west.prod", "orders", "10.0.9.2"),
+            inNamespace("prod", "a.orders.eu.west", "10.0.9.3"),
+            inNamespace("b.c", "a", "10.0.9.4"),
+            inNamespace("c", "a.b", "10.0.9.5")));
     private volatile Contact contact = Contact.CURRENT;
     private DnsPort port;
     private DnsClient client;
@@ -70,9 +83,23 @@ final class DnsPortTest {
     void open() throws IOException {
         port = DnsPort.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                zones(),
                 () -> Integer.MAX_VALUE,
                 address -> States.reader(() -> state, () -> {}, () -> contact));
         client = new DnsClient(port.port());
+    }
+
+    private static Zones zones() {
+        return new Zones(List.of("consul", "sd.consul"), "dc1", () -> 0);
+    }
+
+    private static Instance inNamespace(String namespace, String service, String host) {
+        return instance(service, "i1", host, 80)
+                .setKey(InstanceKey.newBuilder()
+                        .setNamespace(namespace)
+                        .setService(service)
+                        .setId("i1"))
+                .build();
     }
 
     @AfterEach
@@ -105,6 +132,24 @@ final class DnsPortTest {
                 "0a000005.addr.muster | 1 | A 10.0.0.5",
                 "fd000000000000000000000000000006.addr.muster | 28 | AAAA fd00:0:0:0:0:0:0:6",
                 "muster | 6 | SOA muster.",
+                "muster | 2 | NS 7f000001.addr.muster.",
+                "orders.eu.west.prod.ns.muster | 1 | A 10.0.9.2",
+                "_orders._tcp.eu.west.prod.ns.muster | 33 | SRV 0 25600 80 0a000902.addr.muster.",
+                "_http._tcp.orders.eu.west.prod.ns.muster | 33 | SRV 0 25600 80 0a000902.addr.muster.",
+                "a.orders.eu.west.prod.ns.muster | 1 | A 10.0.9.3",
+                "a.b.c.ns.muster | 1 | A 10.0.9.5",
+                "orders.service.consul | 1 | A 10.0.0.5",
+                "Orders.service.DC1.consul | 28 | AAAA fd00:0:0:0:0:0:0:6",
+                "edge.orders.service.consul | 33 | SRV 0 25600 8080 0a000005.addr.dc1.consul.",
+                "a.b.orders.service.dc1.consul | 1 | A 10.0.0.5",
+                "_orders._v1.service.consul | 33 | SRV 0 25600 8080 0a000005.addr.dc1.consul.",
+                "_orders._v1.service.dc1.consul | 1 | A 10.0.0.5",
+                "_orders._v2.dc1.consul | 28 | AAAA fd00:0:0:0:0:0:0:6",
+                "_orders._tcp.consul | 1 | A 10.0.0.5",
+                "0a000005.addr.consul | 1 | A 10.0.0.5",
+                "v1.orders.service.sd.consul | 33 | SRV 0 25600 8080 0a000005.addr.dc1.sd.consul.",
+                "consul | 6 | SOA consul.",
+                "consul | 2 | NS 7f000001.addr.dc1.consul.",
             })
     void namesHaveTheirRecords(String name, int type, String record) throws IOException {
         Answer answer = client.ask(name, type);
@@ -122,6 +167,122 @@ final class DnsPortTest {
                             "SRV 0 12800 8080 fd000000000000000000000000000006.addr.muster.",
                             "SRV 0 25600 8080 orders-3.example.");
             assertThat(answer.more()).containsExactly("A 10.0.0.5", "AAAA fd00:0:0:0:0:0:0:6");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "_orders._tcp.service.muster, 33",
+        "_orders._tcp.service.consul, 33",
+        "orders.service.dc1.sd.consul, 33",
+        "muster, 2",
+        "consul, 2"
+    })
+    void targetsHaveTheAddressesThatCameWithThem(String name, int type) throws IOException {
+        Answer answer = client.ask(name, type);
+        List<String> resolved = new ArrayList<>();
+        for (String record : answer.answers()) {
+            String target = record.substring(record.lastIndexOf(' ') + 1);
+            resolved.addAll(client.ask(target, RecordType.A).answers());
+            resolved.addAll(client.ask(target, RecordType.AAAA).answers());
+        }
+        assertThat(resolved).isNotEmpty().isEqualTo(answer.more());
+    }
+
+    /** A resolver that asks for one label after the other stops at the first name that is missing. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "com.example.billing.service.muster",
+                "_com.example.billing._tcp.service.muster",
+                "_http._tcp.com.example.billing.default.ns.muster",
+                "_orders._tcp.eu.west.prod.ns.muster",
+                "_http._tcp.a.orders.eu.west.prod.ns.muster",
+                "a.b.orders.service.dc1.consul",
+                "_orders._v1.service.consul",
+                "_orders._v1.dc1.consul",
+                "0a000005.addr.dc1.consul",
+            })
+    void allNamesAboveAnExistingOneExist(String name) throws IOException {
+        for (String rest = name + "."; !rest.isEmpty(); rest = rest.substring(rest.indexOf('.') + 1)) {
+            assertThat(client.ask(rest, RecordType.A).code()).as(rest).isEqualTo(NO_ERROR);
+        }
+    }
+
+    @Test
+    void namesAboveAServiceComeAndGoWithIt() throws IOException {
+        assertThat(client.ask("v2.service.muster", RecordType.A).code()).isEqualTo(NO_SUCH_NAME);
+
+        state = States.of(List.of(inNamespace("default", "my_app.v2", "10.0.0.1")));
+
+        assertThat(client.ask("v2.service.muster", RecordType.A).code()).isEqualTo(NO_ERROR);
+        assertThat(client.ask("billing.service.muster", RecordType.A).code()).isEqualTo(NO_SUCH_NAME);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "idle.service.consul, 0, SOA consul.",
+        "v2.orders.service.consul, 0, SOA consul.",
+        "other.orders.service.consul, 0, SOA consul.",
+        "unknown.service.consul, 3, SOA consul.",
+        "_unknown._tcp.service.consul, 3, SOA consul.",
+        "com.example.billing.service.consul, 3, SOA consul.",
+        "n1.node.consul, 3, SOA consul.",
+        "orders.test.ns.consul, 3, SOA consul.",
+        "unknown.service.sd.consul, 3, SOA sd.consul.",
+    })
+    void negativeAnswersForNamesOfConsulNameTheirZone(String name, int code, String zone) throws IOException {
+        Answer answer = client.ask(name, RecordType.A);
+        assertThat(answer.code()).isEqualTo(code);
+        assertThat(answer.answers()).isEmpty();
+        assertThat(answer.authority()).containsExactly(zone);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "orders.service.consul, 0",
+        "idle.service.consul, 3",
+        "billing.service.muster, 3",
+        "west.prod.ns.muster, 3"
+    })
+    void namesRevealOnlyServicesThatAnonymousMayRead(String name, int code) throws IOException {
+        AccessRule orders = AccessRule.newBuilder()
+                .addPermissions(Permission.PERMISSION_READ)
+                .setNamespace("default")
+                .setName("orders")
+                .build();
+        AccessControl access = state.access()
+                .with(AccessRole.newBuilder().setName("dns").addRules(orders).build())
+                .with(Principal.newBuilder()
+                        .setName("anonymous")
+                        .addRoles("dns")
+                        .build());
+        state = state.toBuilder().access(access).build();
+
+        assertThat(client.ask(name, RecordType.A).code()).isEqualTo(code);
+    }
+
+    @Test
+    void aServiceOfAnotherDataCenterIsNotReportedAsMissing() throws IOException {
+        assertThat(client.ask("orders.service.dc2.consul", RecordType.A).code()).isEqualTo(SERVER_FAILURE);
+    }
+
+    /** All addresses of 127.0.0.0/8 reach Linux, and its answers to 127.0.0.1 would come from 127.0.0.1. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void onTheWildcardAddressAnswersComeFromTheAddressThatWasAsked() throws IOException {
+        InetAddress second = InetAddress.getByName("127.0.0.2");
+        InetAddress floating = InetAddress.getByName("127.0.0.3");
+        List<InetAddress> addresses = new CopyOnWriteArrayList<>(List.of(second));
+        try (DnsPort wildcard = new DnsPort(
+                new InetSocketAddress(0), zones(), () -> 1, address -> States.reader(() -> state), () -> addresses)) {
+            assertThat(DnsClient.sourceOfAnswer(second, wildcard.port())).isEqualTo(second);
+
+            addresses.add(floating);
+
+            await().pollInterval(Duration.ofMillis(1))
+                    .until(() ->
+                            DnsClient.sourceOfAnswer(floating, wildcard.port()).equals(floating));
         }
     }
 
@@ -170,6 +331,11 @@ final class DnsPortTest {
         "orders.muster, 3",
         "a._tcp.orders.service.muster, 3",
         "_a._b._tcp.orders.service.muster, 3",
+        "illing.service.muster, 3",
+        "com.example.service.muster, 3",
+        "billing.test.ns.muster, 3",
+        "east.prod.ns.muster, 3",
+        "orders.service.xconsul, 5",
         "example.org, 5",
         "., 5",
     })
@@ -317,7 +483,7 @@ final class DnsPortTest {
     @Test
     void garbageIsAnsweredWithAnErrorOrIgnored() {
         BridgeCaller reader = States.reader(() -> state);
-        DnsResponder responder = new DnsResponder(address -> reader, new SplittableRandom(1));
+        DnsResponder responder = new DnsResponder(zones(), address -> reader, new SplittableRandom(1));
         Random random = new Random(42);
         byte[] valid = DnsClient.query("_orders._tcp.service.muster", RecordType.SRV, 0, 4096);
         for (int i = 0; i < 50_000; i++) {
@@ -326,7 +492,9 @@ final class DnsPortTest {
                 message[random.nextInt(message.length)] = (byte) random.nextInt();
             }
             Optional<byte[]> response = responder.overUdp(
-                    i % 2 == 0 ? message : Arrays.copyOf(message, random.nextInt(message.length)), "::1");
+                    i % 2 == 0 ? message : Arrays.copyOf(message, random.nextInt(message.length)),
+                    "::1",
+                    InetAddress.getLoopbackAddress());
             response.ifPresent(bytes -> assertThat(bytes.length).isBetween(12, 1_232));
             assertThat(response.isPresent() && message[2] < 0).isFalse();
         }

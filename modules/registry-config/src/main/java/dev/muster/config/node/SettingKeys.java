@@ -90,6 +90,11 @@ public final class SettingKeys {
             "host:port of the DNS port, if it is not the client port + 3",
             "127.0.0.1:7443",
             SettingParsers::address);
+    public static final SettingKey<List<String>> DNS_ZONES = SettingKey.of(
+            "dns.zones",
+            "further zones of DNS, with the names that Consul has for services",
+            "consul",
+            SettingParsers::zones);
     public static final SettingKey<Boolean> XDS = SettingKey.withDefault(
             "xds", "gRPC clients that find services by xDS, on or off", "off", SettingParsers::onOrOff);
     public static final SettingKey<Boolean> XDS_ANONYMOUS = SettingKey.withDefault(
@@ -202,6 +207,7 @@ public final class SettingKeys {
             CONSUL_REGISTRATION,
             DNS,
             DNS_LISTEN,
+            DNS_ZONES,
             XDS,
             XDS_ANONYMOUS,
             LIMIT_REQUESTS,

@@ -19,6 +19,9 @@ public final class SettingParsers {
     private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?");
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._-]{1,253}|[0-9a-fA-F:.]{2,45}");
     private static final Pattern DATACENTER = Pattern.compile("[A-Za-z0-9_-]{1,63}");
+    /** Leaves room for the longest name of an address before it. The zone of the registry has names of its own. */
+    private static final Pattern ZONE =
+            Pattern.compile("(?=.{1,128}$)([a-z0-9_-]{1,63}\\.)*(?!muster$)[a-z0-9_-]{1,63}");
 
     private SettingParsers() {}
 
@@ -65,6 +68,16 @@ public final class SettingParsers {
     static List<String> hosts(String text) {
         return Arrays.stream(text.split(",", -1))
                 .map(name -> host(name.strip()))
+                .toList();
+    }
+
+    /** Parses a comma-separated list of DNS zones. Returns them in lower case and without a dot at the end. */
+    static List<String> zones(String text) {
+        return Arrays.stream(text.split(",", -1))
+                .map(name -> name.strip().toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""))
+                .map(name -> matching(
+                        ZONE, name, "DNS names of up to 128 characters outside the zone muster, for instance consul"))
+                .distinct()
                 .toList();
     }
 

@@ -24,6 +24,18 @@ final class SettingParsersTest {
     }
 
     @Test
+    void zonesAreReadAsConsulWritesThem() {
+        assertThat(SettingParsers.zones("consul., Muster.Example.org,consul"))
+                .containsExactly("consul", "muster.example.org");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ".", "consul,", ".consul", "a..b", "a b", "muster", "service.Muster."})
+    void otherZonesAreRefused(String text) {
+        assertThatThrownBy(() -> SettingParsers.zones(text)).hasMessageContaining("outside the zone muster");
+    }
+
+    @Test
     void onlyLiteralLoopbackIsLoopback() {
         assertThat(List.of("localhost", "127.0.0.1", "127.1.2.3", "::1")).allMatch(HostPort::isLoopback);
         assertThat(List.of("0.0.0.0", "::", "10.0.0.1", "localhost.example.org", "127.example.org"))

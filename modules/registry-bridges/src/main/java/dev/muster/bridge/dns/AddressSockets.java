@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.dns;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelFuture;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A UDP socket for each address of the host, beside that of the wildcard address. Clients accept a response only from the address that
+ * they have asked (RFC 2181, section 4.1), and Java cannot tell this address for a packet of the wildcard socket. Such a packet shows
+ * that the host may have a new address. Confined to the thread of the sockets.
+ */
+final class AddressSockets {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressSockets.class);
+
+    private static final int MAX_ADDRESSES = 64;
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Bootstrap sockets;
+    private final int port;
+    private final Supplier<List<InetAddress>> addresses;
+    private final Map<InetAddress, ChannelFuture> bound = new HashMap<>();
+    private long nextLook = System.nanoTime();
+    private boolean hasWarned;
+
+    /** {@code sockets} have to be able to share their port; {@code addresses} returns those that the host has now. */
+    AddressSockets(Bootstrap sockets, int port, Supplier<List<InetAddress>> addresses) {
+        this.sockets = sockets;
+        this.port = port;
+        this.addresses = addresses;
+    }
+
+    /** Returns the addresses of all interfaces, except link-local ones of IPv6: there is one for each container. */
+    static List<InetAddress> ofThisHost() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .filter(address -> !(address instanceof Inet6Address && address.isLinkLocalAddress()))
+                    .toList();
+        } catch (SocketException e) {
+            LOG.debug("the addresses of this host are not known", e);
+            return List.of();
+        }
+    }
+
+    /** Opens sockets for new addresses, and closes those of addresses that are gone. Returns whether there were new ones. */
+    boolean update() {
+        List<InetAddress> current = addresses.get();
+        bound.entrySet().removeIf(socket -> {
+            // An address of IPv6 cannot be bound in its first seconds, so a failure is not final.
+            boolean isUseless =
+                    !current.contains(socket.getKey()) || socket.getValue().cause() != null;
+            if (isUseless) {
+                var unused = socket.getValue().channel().close();
+            }
+            return isUseless;
+        });
+        int before = bound.size();
+        for (InetAddress address : current) {
+            if (bound.size() < MAX_ADDRESSES && !bound.containsKey(address)) {
+                bound.put(address, sockets.bind(new InetSocketAddress(address, port)));
+            }
+        }
+        return bound.size() > before;
+    }
+
+    /** The wildcard socket has received a query of this client. If the address is new, the client succeeds when it asks again. */
+    void onOtherAddress(InetAddress client) {
+        if (System.nanoTime() - nextLook < 0) {
+            return;
+        }
+        boolean hasNew = update();
+        nextLook = System.nanoTime() + PAUSE_NANOS;
+        if (!hasNew && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "{} sent a DNS query to an address that is not among the first {} of the interfaces of this host, and may ignore"
+                            + " the answer, which comes from another address; name that address in dns.listen",
+                    client.getHostAddress(),
+                    MAX_ADDRESSES);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.dns;
+
+import dev.muster.bridge.View;
+import dev.muster.bridge.dns.ServiceRecords.Selection;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.name.ServiceName;
+import java.util.List;
+
+/**
+ * The names that Consul has for the services of the default namespace. Each can have the data center before the zone. Confined to one
+ * thread.
+ *
+ * <ul>
+ *   <li>{@code orders.service.consul}: a service
+ *   <li>{@code v1.orders.service.consul}: its instances with the tag "v1"; a tag can contain dots, a service cannot
+ *   <li>{@code _orders._v1.service.consul}, {@code _orders._v1.consul}: the same, as RFC 2782 names it; {@code _tcp} means any tag
+ *   <li>{@code 0a000005.addr.consul}: the address 10.0.0.5
+ * </ul>
+ */
+final class ConsulNaming implements Naming {
+    private final String datacenter;
+    private final String addressDomain;
+    private final ServiceAnswers services;
+
+    ConsulNaming(String zone, String datacenter, ServiceAnswers services) {
+        this.datacenter = datacenter;
+        this.addressDomain = Names.ADDRESSES + "." + datacenter + "." + zone;
+        this.services = services;
+    }
+
+    @Override
+    public String addressDomain() {
+        return addressDomain;
+    }
+
+    @Override
+    public DnsAnswer answer(List<String> labels, int type, View view) {
+        String last = Names.last(labels);
+        List<String> below = Names.withoutLast(labels, 1);
+        if (last.equals(datacenter)) {
+            return below.isEmpty() ? DnsAnswer.NO_RECORDS : inDatacenter(below, type, view);
+        }
+        if (!last.equals(Names.SERVICES)
+                && !below.isEmpty()
+                && Names.last(below).equals(Names.SERVICES)) {
+            // This cluster cannot know whether a service exists in another data center.
+            return DnsAnswer.of(ResponseCode.SERVER_FAILURE);
+        }
+        return inDatacenter(labels, type, view);
+    }
+
+    private DnsAnswer inDatacenter(List<String> labels, int type, View view) {
+        List<String> below = Names.withoutLast(labels, 1);
+        return switch (Names.last(labels)) {
+            case Names.SERVICES -> below.isEmpty() ? DnsAnswer.NO_RECORDS : services(below, type, view);
+            case Names.ADDRESSES -> DnsAnswer.ofAddressName(below, type);
+            default -> hasUnderscores(labels) ? services(labels, type, view) : DnsAnswer.NO_SUCH_NAME;
+        };
+    }
+
+    private DnsAnswer services(List<String> labels, int type, View view) {
+        String last = Names.last(labels);
+        if (!hasUnderscores(labels)) {
+            return service(last, String.join(".", Names.withoutLast(labels, 1)), type, view);
+        }
+        return labels.size() == 1
+                ? DnsAnswer.NO_RECORDS
+                : service(labels.get(0).substring(1), last.equals(Names.TCP) ? "" : last.substring(1), type, view);
+    }
+
+    /** Whether the labels are {@code _SERVICE._TAG}, or only {@code _TAG}. */
+    private static boolean hasUnderscores(List<String> labels) {
+        return labels.size() <= 2 && labels.stream().allMatch(label -> label.length() > 1 && label.startsWith("_"));
+    }
+
+    private DnsAnswer service(String service, String tag, int type, View view) {
+        ServiceEntry found = view.service(ServiceName.of(ServiceName.DEFAULT_NAMESPACE, service));
+        return found == null
+                ? DnsAnswer.NO_SUCH_NAME
+                : services.answer(found, new Selection("", tag, addressDomain), type, view);
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.dns;
+
+import dev.muster.bridge.View;
+import dev.muster.bridge.dns.ServiceRecords.Selection;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.name.ServiceName;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names of the zone {@code muster}. Confined to one thread.
+ *
+ * <ul>
+ *   <li>{@code orders.service.muster}: a service of the default namespace
+ *   <li>{@code orders.test.ns.muster}: a service of the namespace "test"
+ *   <li>{@code _orders._tcp.service.muster}: the same service, as RFC 2782 names it
+ *   <li>{@code _grpc._tcp.orders.service.muster}: the endpoints with the name "grpc"
+ *   <li>{@code 0a000005.addr.muster}: the address 10.0.0.5
+ * </ul>
+ *
+ * <p>Services and namespaces can contain dots. If a name fits several services, it means the one with the shortest namespace.
+ */
+final class MusterNaming implements Naming {
+    static final String ZONE = "muster";
+
+    private static final String ADDRESS_DOMAIN = Names.ADDRESSES + "." + ZONE;
+    private static final String NAMESPACES = "ns";
+    /** No record has it. */
+    private static final int NO_TYPE = 0;
+
+    private final ServiceAnswers services;
+    private final DottedNames dotted;
+
+    MusterNaming(ServiceAnswers services, DottedNames dotted) {
+        this.services = services;
+        this.dotted = dotted;
+    }
+
+    @Override
+    public String addressDomain() {
+        return ADDRESS_DOMAIN;
+    }
+
+    @Override
+    public DnsAnswer answer(List<String> labels, int type, View view) {
+        List<String> below = Names.withoutLast(labels, 1);
+        return switch (Names.last(labels)) {
+            case Names.SERVICES -> {
+                DnsAnswer found = find(ServiceName.DEFAULT_NAMESPACE, below, type, view);
+                yield found != null ? found : withoutService(inDefaultNamespace(below), view);
+            }
+            case NAMESPACES -> inAnyNamespace(below, type, view);
+            case Names.ADDRESSES -> DnsAnswer.ofAddressName(below, type);
+            default -> DnsAnswer.NO_SUCH_NAME;
+        };
+    }
+
+    private DnsAnswer inAnyNamespace(List<String> labels, int type, View view) {
+        for (int depth = 1; depth < labels.size(); depth++) {
+            String namespace = String.join(".", Names.last(labels, depth));
+            DnsAnswer found = find(namespace, Names.withoutLast(labels, depth), type, view);
+            if (found != null) {
+                return found;
+            }
+        }
+        return withoutService(labels, view);
+    }
+
+    /** Returns the answer for the part of a name before its namespace; null if it names no service. */
+    private @Nullable DnsAnswer find(String namespace, List<String> labels, int type, View view) {
+        int tcp = labels.indexOf(Names.TCP);
+        if (tcp < 0) {
+            return service(namespace, String.join(".", labels), "", type, view);
+        }
+        String before = String.join(".", labels.subList(0, tcp));
+        String after = String.join(".", labels.subList(tcp + 1, labels.size()));
+        int servers = type == RecordType.SRV ? type : NO_TYPE;
+        if (before.isEmpty()) {
+            return service(namespace, after, "", NO_TYPE, view);
+        }
+        if (before.startsWith("_") && after.isEmpty()) {
+            return service(namespace, before.substring(1), "", servers, view);
+        }
+        return before.startsWith("_") && tcp == 1
+                ? service(namespace, after, before.substring(1), servers, view)
+                : null;
+    }
+
+    private @Nullable DnsAnswer service(String namespace, String service, String endpoint, int type, View view) {
+        ServiceEntry found = view.service(ServiceName.of(namespace, service));
+        return found == null ? null : services.answer(found, new Selection(endpoint, "", ADDRESS_DOMAIN), type, view);
+    }
+
+    /** Answers for a name, with its namespace, that can only be the end of the names of services. Any single label can. */
+    private DnsAnswer withoutService(List<String> labels, View view) {
+        List<String> end = new ArrayList<>(labels);
+        end.remove(Names.TCP);
+        return end.size() <= 1 || dotted.anyEndsWith(String.join(".", end), view)
+                ? DnsAnswer.NO_RECORDS
+                : DnsAnswer.NO_SUCH_NAME;
+    }
+
+    private static List<String> inDefaultNamespace(List<String> labels) {
+        List<String> complete = new ArrayList<>(labels);
+        complete.add(ServiceName.DEFAULT_NAMESPACE);
+        return complete;
+    }
+}
