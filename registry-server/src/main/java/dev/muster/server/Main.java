@@ -14,7 +14,9 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 /** The program {@code muster server}: loads the configuration, runs a node and ends with a documented exit code. */
 public final class Main {
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
-    private static final long CLOSE_TIMEOUT_MILLIS = 1_500;
+
+    /** Half of the time that systemd and Docker allow for a stop. A node on a busy host needs seconds. */
+    private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
     private Main() {}
 
@@ -61,6 +63,11 @@ public final class Main {
             closing.join(CLOSE_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+        if (closing.isAlive()) {
+            LOG.warn(
+                    "the node has not stopped in order within {} ms and ends now; no data is lost",
+                    CLOSE_TIMEOUT_MILLIS);
         }
         Runtime.getRuntime().halt(ExitCode.OK.code());
     }
