@@ -28,12 +28,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Accepts commands only while this node is the leader and the first command of its term is applied. Commands enter
  * the log in the order of the calls. Thread-safe.
  *
- * <p>A command is appended to the log by the thread of the caller, unless {@value #MAX_IN_FLIGHT} entries are already
+ * <p>A command is appended to the log by the thread of the caller, unless it has to wait for an entry that is
  * in flight. Then it is collected, and a thread of this class appends it later, because the thread that completes an
  * entry has to apply further ones.
  */
 final class GroupCommit implements AutoCloseable {
     private static final int MAX_IN_FLIGHT = 2;
+
+    /**
+     * Fewer commands wait for the entry in flight. An entry costs the cluster as much as dozens of commands, and a follower takes one
+     * request at a time anyway.
+     */
+    static final int MIN_COMMANDS_TO_OVERLAP = 64;
 
     /**
      * Appends a batch to the log. Completes when its outcome is known: with null if it was applied, with an error if it
@@ -151,7 +157,7 @@ final class GroupCommit implements AutoCloseable {
     private record NextEntry(List<Batch.PendingCommand> commands, Stamp stamp) {}
 
     private synchronized @Nullable NextEntry nextEntry() {
-        if (stopped || appending || queue.isEmpty() || inFlight >= MAX_IN_FLIGHT) {
+        if (stopped || appending || !isEntryDue()) {
             return null;
         }
         List<Batch.PendingCommand> commands = new ArrayList<>();
@@ -173,6 +179,14 @@ final class GroupCommit implements AutoCloseable {
                         .setTimeMillis(wallClockMillis.getAsLong())
                         .setTerm(term)
                         .build());
+    }
+
+    private boolean isEntryDue() {
+        if (inFlight == 0) {
+            return !queue.isEmpty();
+        }
+        return inFlight < MAX_IN_FLIGHT
+                && (queue.size() >= MIN_COMMANDS_TO_OVERLAP || queuedBytes >= Limits.MAX_ENTRY_FILL_BYTES);
     }
 
     private synchronized void appendFinished() {
@@ -223,7 +237,7 @@ final class GroupCommit implements AutoCloseable {
         boolean more;
         synchronized (this) {
             inFlight--;
-            more = !queue.isEmpty();
+            more = isEntryDue();
         }
         if (more) {
             committer.execute(this::appendQueued);

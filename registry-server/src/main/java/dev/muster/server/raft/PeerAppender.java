@@ -39,12 +39,20 @@ import org.slf4j.LoggerFactory;
  * <p>Two threads with a connection each do the work. The sender thread, which Ratis starts, sends entries and
  * snapshots. It waits for each reply before the next request: new entries are collected in the meantime, and the log of
  * the follower is always known. The heartbeat thread sends heartbeats, which must not wait for a disk.
+ *
+ * <p>While commits need only the {@link FastestFollower}, the other one receives its entries a few milliseconds later. Several
+ * entries and their commit then share one message and one fsync.
  */
 final class PeerAppender extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAppender.class);
 
     /** A new commit index waits this long for entries with which it can be sent. */
     private static final long COMMIT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** Entries for a follower that commits do not need wait this long, unless there are {@link #MAX_COLLECTED}. */
+    private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private static final int MAX_COLLECTED = 64;
 
     private static final long MAX_IDLE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     /** The delay between a failure and the next attempt. */
@@ -61,6 +69,7 @@ final class PeerAppender extends LogAppenderBase {
     private volatile Thread sender = Thread.currentThread();
     private volatile boolean heartbeatRequested;
     private volatile boolean installing;
+    private volatile boolean collecting;
     /** The send time of the entries that the follower has not answered yet. */
     private volatile @Nullable Timestamp entriesSent;
     /** How long the sender waits for new entries. Confined to the sender thread. */
@@ -123,7 +132,7 @@ final class PeerAppender extends LogAppenderBase {
      */
     @Override
     public void notifyLogAppender() {
-        if (hasAppendEntries()) {
+        if (!collecting && hasAppendEntries()) {
             LockSupport.unpark(sender);
         }
     }
@@ -157,7 +166,7 @@ final class PeerAppender extends LogAppenderBase {
                 } catch (IOException | RuntimeException e) {
                     // An exception would make Ratis create another appender, which treats the follower as a new one.
                     LOG.debug("{}: {}", this, e.toString());
-                    pause();
+                    pause(RETRY_NANOS);
                 }
             }
         } finally {
@@ -166,18 +175,19 @@ final class PeerAppender extends LogAppenderBase {
     }
 
     /**
-     * Waits before the next attempt. New entries do not shorten the delay: otherwise the cost of a follower that is
-     * down would grow with the write load.
+     * Waits for this time. New entries do not shorten it: otherwise the cost of a follower that is down would grow
+     * with the write load.
      */
-    private void pause() {
-        long deadline = System.nanoTime() + RETRY_NANOS;
-        for (long remaining = RETRY_NANOS; remaining > 0 && isRunning(); remaining = deadline - System.nanoTime()) {
+    private void pause(long nanos) {
+        long deadline = System.nanoTime() + nanos;
+        for (long remaining = nanos; remaining > 0 && isRunning(); remaining = deadline - System.nanoTime()) {
             LockSupport.parkNanos(this, remaining);
         }
     }
 
     private void sendNext() throws IOException {
         awaitEntries();
+        collectEntries();
         // Connects first, so that entries and snapshots are not read from the disk repeatedly for a follower that is
         // down.
         entryLink.connect();
@@ -199,8 +209,11 @@ final class PeerAppender extends LogAppenderBase {
         }
     }
 
-    /** Waits for new entries. The timeout doubles with each wait without entries. */
+    /** Waits for new entries. While a commit is still to be sent, the timeout is short, and doubles with each wait. */
     private void awaitEntries() {
+        if (getFollower().getCommitIndex() >= getFollower().getNextIndex() - 1) {
+            idleWaitNanos = MAX_IDLE_WAIT_NANOS;
+        }
         long start = System.nanoTime();
         while (!hasAppendEntries() && isRunning()) {
             long remaining = start + idleWaitNanos - System.nanoTime();
@@ -209,6 +222,15 @@ final class PeerAppender extends LogAppenderBase {
                 return;
             }
             LockSupport.parkNanos(this, remaining);
+        }
+    }
+
+    private void collectEntries() {
+        long unsent = getRaftLog().getNextIndex() - getFollower().getNextIndex();
+        if (unsent > 0 && unsent < MAX_COLLECTED && quorumContact.storing().isSpare(getFollowerId())) {
+            collecting = true;
+            pause(COLLECT_NANOS);
+            collecting = false;
         }
     }
 
@@ -355,6 +377,9 @@ final class PeerAppender extends LogAppenderBase {
                 if (!heartbeat && reply.getNextIndex() > getFollower().getNextIndex()) {
                     getFollower().updateMatchIndex(reply.getNextIndex() - 1);
                     getFollower().increaseNextIndex(reply.getNextIndex());
+                    quorumContact
+                            .storing()
+                            .onAnswer(getFollowerId(), request.getEntries(0).getIndex(), reply.getNextIndex() - 1);
                     getLeaderState().onFollowerSuccessAppendEntries(getFollower());
                 }
             }

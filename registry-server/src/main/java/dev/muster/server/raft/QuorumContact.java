@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * started, so no other leader can have acknowledged a write before it (Ongaro, Consensus: Bridging Theory and Practice,
  * section 6.4, with tickets in place of a heartbeat round).
  *
+ * <p>A barrier asks only the {@link FastestFollower} if there is one. If that hangs, {@link #retryRound} asks the others.
+ *
  * <p>The read index and the leader lease of Ratis are not used. Its read index does not verify the leadership again for
  * a commit index that was confirmed before, and its lease is renewed by any reply, even NOT_LEADER.
  *
@@ -48,6 +50,9 @@ final class QuorumContact {
     private final Map<RaftPeerId, Follower> followers = new ConcurrentHashMap<>();
     private final Queue<Waiter> waiters = new ArrayDeque<>();
     private final RuntimeException notLeaderError;
+    // A follower with a slow disk may still be the first to confirm.
+    private final FastestFollower confirming;
+    private final FastestFollower storing;
 
     private long newestTerm = -1;
     private long term = -1;
@@ -64,6 +69,8 @@ final class QuorumContact {
         this.configuration = configuration;
         this.nanoClock = nanoClock;
         this.notLeaderError = notLeaderError;
+        this.confirming = new FastestFollower(configuration, nanoClock);
+        this.storing = new FastestFollower(configuration, nanoClock);
     }
 
     private record Waiter(long ticket, CompletableFuture<Void> done) {}
@@ -96,7 +103,14 @@ final class QuorumContact {
             term = newTerm;
             termStartNanos = nanoClock.getAsLong();
             roundTicket = 0;
+            confirming.reset();
+            storing.reset();
         }
+    }
+
+    /** The follower that stores entries first. Its numbers are the indexes of the log. */
+    FastestFollower storing() {
+        return storing;
     }
 
     /** Ends the leadership of this node. All waiting barriers fail with the error. */
@@ -131,6 +145,7 @@ final class QuorumContact {
     void onReply(RaftPeerId follower, Ticket ticket, long requestTerm, AppendEntriesReplyProto reply) {
         if (confirms(reply, requestTerm)) {
             follower(follower).confirm(ticket);
+            confirming.onAnswer(follower, ticket.number, ticket.number);
             releaseWaiters();
         }
     }
@@ -161,16 +176,22 @@ final class QuorumContact {
         return done;
     }
 
-    /** Requests confirmations again if barriers are waiting, because requests may have been lost with a connection. */
+    /** Asks all members if barriers are waiting: a request may have been lost, or the fastest follower may hang. */
     synchronized void retryRound() {
         if (!waiters.isEmpty()) {
-            startRound();
+            roundTicket = tickets.get();
+            requestConfirmations();
         }
     }
 
     private void startRound() {
         roundTicket = tickets.get();
-        requestConfirmations();
+        RaftPeerId fastest = confirming.get();
+        if (fastest == null) {
+            requestConfirmations();
+        } else {
+            requestConfirmation(fastest);
+        }
     }
 
     private void releaseWaiters() {
@@ -223,11 +244,13 @@ final class QuorumContact {
 
     /** Requests a confirmation from all members. {@link #confirmedSince} returns the result. */
     void requestConfirmations() {
-        for (RaftPeerId peer : others(configuration.get())) {
-            LogAppender appender = follower(peer).appender;
-            if (appender != null) {
-                appender.triggerHeartbeat();
-            }
+        others(configuration.get()).forEach(this::requestConfirmation);
+    }
+
+    private void requestConfirmation(RaftPeerId peer) {
+        LogAppender appender = follower(peer).appender;
+        if (appender != null) {
+            appender.triggerHeartbeat();
         }
     }
 

@@ -16,6 +16,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link Platform} for production: the system clocks, the threads of the connections and threads for replies. Thread-safe. */
 final class NettyPlatform implements Platform, AutoCloseable {
@@ -57,12 +59,17 @@ final class NettyPlatform implements Platform, AutoCloseable {
 
     @Override
     public Executor connectionThread() {
+        EventExecutor thread = currentConnectionThread();
+        return thread == null ? executor : task -> thread.execute(new GuardedTask("replies", failures, task));
+    }
+
+    private @Nullable EventExecutor currentConnectionThread() {
         for (EventExecutor thread : connections) {
             if (thread.inEventLoop()) {
-                return task -> thread.execute(new GuardedTask("replies", failures, task));
+                return thread;
             }
         }
-        return executor;
+        return null;
     }
 
     @Override
@@ -76,9 +83,17 @@ final class NettyPlatform implements Platform, AutoCloseable {
                 .execute(task);
     }
 
+    /** Uses the timers of the calling thread if it has any. Those of the JDK wake another thread for each call. */
     @Override
     public <T> CompletableFuture<T> withTimeout(CompletableFuture<T> future, Duration timeout) {
-        return future.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        EventExecutor thread = currentConnectionThread();
+        if (thread == null || future.isDone()) {
+            return future.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        }
+        var timer = thread.schedule(
+                () -> future.completeExceptionally(new TimeoutException()), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        var unused = future.whenComplete((result, failure) -> timer.cancel(false));
+        return future;
     }
 
     @Override

@@ -74,14 +74,22 @@ final class GroupCommitTest {
     void whatComesMeanwhileGathersAndGoesInOrderOnAnotherThread() {
         commit.open(5);
         submit(1);
-        submit(2);
-        IntStream.rangeClosed(3, 50).forEach(this::submit);
-        assertThat(appended).hasSize(2);
+        IntStream.rangeClosed(2, 50).forEach(this::submit);
+        assertThat(appended).hasSize(1);
 
         answers.get(0).complete(null);
-        await().until(() -> appended.size() == 3);
-        assertThat(ids(appended.get(2))).isEqualTo(names(3, 50));
-        assertThat(appenders.get(2)).isNotSameAs(Thread.currentThread());
+        await().until(() -> appended.size() == 2);
+        assertThat(ids(appended.get(1))).isEqualTo(names(2, 50));
+        assertThat(appenders.get(1)).isNotSameAs(Thread.currentThread());
+    }
+
+    @Test
+    void manyCommandsMakeASecondEntryInFlightButNoThird() {
+        commit.open(5);
+        IntStream.rangeClosed(0, 3 * GroupCommit.MIN_COMMANDS_TO_OVERLAP).forEach(this::submit);
+
+        assertThat(appended).hasSize(2);
+        assertThat(ids(appended.get(1))).isEqualTo(names(1, GroupCommit.MIN_COMMANDS_TO_OVERLAP));
     }
 
     @Test
@@ -135,24 +143,19 @@ final class GroupCommitTest {
     void theEndOfATermRefusesWhatWaits() {
         commit.open(5);
         submit(1);
-        submit(2);
-        CompletableFuture<CommandResult> waiting = commit.submit(register(3));
+        CompletableFuture<CommandResult> waiting = commit.submit(register(2));
         commit.close(notLeader());
         assertThat(rejectionReason(waiting)).isEqualTo(Reason.REASON_NOT_LEADER);
         answers.forEach(answer -> answer.complete(null));
-        assertThat(appended).hasSize(2);
+        assertThat(appended).hasSize(1);
     }
 
     @Test
     void anEntryIsNeverTooLarge() {
         commit.open(5);
-        submit(0);
-        submit(0);
         var unused = commit.submitAll(registers(1, 20_000));
-        answers.get(0).complete(null);
-        await().until(() -> appended.size() == 3);
-        assertThat(appended.get(2).getContent().size()).isLessThanOrEqualTo(Limits.MAX_ENTRY_BYTES);
-        assertThat(commands(appended.get(2))).hasSizeGreaterThan(1_000);
+        assertThat(appended.get(0).getContent().size()).isLessThanOrEqualTo(Limits.MAX_ENTRY_BYTES);
+        assertThat(commands(appended.get(0))).hasSizeGreaterThan(1_000);
     }
 
     private void submit(int number) {

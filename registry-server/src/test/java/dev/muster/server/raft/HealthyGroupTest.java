@@ -19,6 +19,7 @@ import dev.muster.v1.Result;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -124,7 +125,9 @@ final class HealthyGroupTest {
         });
         CompletableFuture<Result> first = leader.submit(RaftGroupFixture.register("shown", "s1"));
         await().until(blocked::get);
-        CompletableFuture<Result> second = leader.submit(RaftGroupFixture.register("shown", "s2"));
+        // Fewer commands would wait for the first one.
+        var further = leader.submitAll(
+                Collections.nCopies(GroupCommit.MIN_COMMANDS_TO_OVERLAP, RaftGroupFixture.register("shown", "s2")));
         CompletableFuture<Void> read;
         try {
             await("a follower shows what the leader has not applied").until(() -> instances(follower) == before + 2);
@@ -137,7 +140,7 @@ final class HealthyGroupTest {
         get(read);
         assertThat(instances(leader)).isEqualTo(before + 2);
         get(first);
-        get(second);
+        get(further.get(0));
     }
 
     @Test

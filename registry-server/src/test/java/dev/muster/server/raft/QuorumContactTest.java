@@ -4,16 +4,14 @@ package dev.muster.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -126,6 +124,47 @@ final class QuorumContactTest {
         assertThat(contact.unconfirmedNanos()).isEqualTo(700);
     }
 
+    @Test
+    void barrierAsksOnlyTheFollowerThatConfirmedFirst() {
+        List<RaftPeerId> asked = recordRequests();
+        var unusedFirst = contact.barrier();
+        assertThat(asked).containsExactly(TWO, THREE);
+        reply(THREE, request(), AppendResult.SUCCESS, TERM);
+        reply(TWO, request(), AppendResult.SUCCESS, TERM);
+        asked.clear();
+
+        assertThat(contact.barrier()).isNotDone();
+        assertThat(asked).containsExactly(THREE);
+    }
+
+    @Test
+    void hangingFollowerDelaysOneRoundOfBarriers() {
+        List<RaftPeerId> asked = recordRequests();
+        var unusedFirst = contact.barrier();
+        reply(THREE, request(), AppendResult.SUCCESS, TERM);
+        CompletableFuture<Void> delayed = contact.barrier();
+        asked.clear();
+
+        contact.retryRound();
+        assertThat(asked).contains(TWO);
+        reply(TWO, request(), AppendResult.SUCCESS, TERM);
+        assertThat(delayed).isCompleted();
+        asked.clear();
+
+        var unusedNext = contact.barrier();
+        assertThat(asked).containsExactly(TWO);
+    }
+
+    /** Returns the list to which each request for a confirmation adds its follower. */
+    private List<RaftPeerId> recordRequests() {
+        List<RaftPeerId> asked = new ArrayList<>();
+        for (RaftPeerId follower : List.of(TWO, THREE)) {
+            contact.setAppender(follower, (LogAppender)
+                    Fake.of(Map.of("triggerHeartbeat", arguments -> asked.add(follower)), LogAppender.class));
+        }
+        return asked;
+    }
+
     private QuorumContact.Ticket request() {
         return contact.ticket();
     }
@@ -139,39 +178,5 @@ final class QuorumContactTest {
                         .setResult(result)
                         .setTerm(term)
                         .build());
-    }
-
-    private record Configuration(List<String> current, List<String> previous) implements RaftConfiguration {
-        @Override
-        public RaftPeer getPeer(RaftPeerId id, RaftPeerRole... roles) {
-            return peer(id.toString());
-        }
-
-        @Override
-        public Collection<RaftPeer> getAllPeers(RaftPeerRole role) {
-            return Stream.concat(current.stream(), previous.stream())
-                    .distinct()
-                    .map(Configuration::peer)
-                    .toList();
-        }
-
-        @Override
-        public Collection<RaftPeer> getCurrentPeers(RaftPeerRole roles) {
-            return current.stream().map(Configuration::peer).toList();
-        }
-
-        @Override
-        public Collection<RaftPeer> getPreviousPeers(RaftPeerRole roles) {
-            return previous.stream().map(Configuration::peer).toList();
-        }
-
-        @Override
-        public long getLogEntryIndex() {
-            return 0;
-        }
-
-        private static RaftPeer peer(String id) {
-            return RaftPeer.newBuilder().setId(id).build();
-        }
     }
 }
