@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  *       so the outcome is certain once the barrier is applied.
  *   <li>If the process was suspended, it received no keep-alives in that time. The reaper extends every lease by that
  *       time.
+ *   <li>No lease expires while a fleet of clients is reconnecting to a new leader; {@link ReturningSessions} limits that time.
  * </ul>
  */
 public final class LeaseReaper implements ReplicaListener {
@@ -74,6 +75,7 @@ public final class LeaseReaper implements ReplicaListener {
     private volatile long processedSequence;
 
     private long lastTick;
+    private ReturningSessions returning = new ReturningSessions(List.of(), 0);
 
     private LeaseReaper(Replica replica, EventLoop loop, LongConsumer expired) {
         this.replica = replica;
@@ -162,6 +164,7 @@ public final class LeaseReaper implements ReplicaListener {
         if (term != 0) {
             lastTick = loop.nanos();
             scan(replica.state());
+            returning = new ReturningSessions(replica.state().sessions().all(), lastTick);
         }
         outcomeListeners.forEach(Runnable::run);
     }
@@ -178,7 +181,7 @@ public final class LeaseReaper implements ReplicaListener {
             deadlines.extend(late);
         }
         update(replica.state());
-        if (stillLeads()) {
+        if (stillLeads() && !returning.isFleetReturning(now)) {
             expire(false, now);
             expire(true, now);
         }
@@ -253,6 +256,7 @@ public final class LeaseReaper implements ReplicaListener {
     private void applyRenewals() {
         for (LeaseRenewals next = renewals.poll(); next != null; next = renewals.poll()) {
             next.apply(deadlines);
+            returning.onRenewal(next, loop.nanos());
         }
     }
 

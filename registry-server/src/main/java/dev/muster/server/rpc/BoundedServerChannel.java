@@ -4,18 +4,22 @@ package dev.muster.server.rpc;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * A listening socket with a maximum number of connections. A connection beyond the maximum is closed before anything is
- * read from it. Confined to its event loop, except for the counter.
+ * A listening socket with a maximum number of connections, which start through an {@link Admission}. Beyond the maximum, the connection
+ * that has waited longest for its start, or else the new one, is closed before anything is read from it. Confined to its event loop,
+ * except for the counter.
  */
 public final class BoundedServerChannel extends NioServerSocketChannel {
     private final IntSupplier maxConnections;
     private final Predicate<Channel> admits;
-    private final AtomicInteger connections = new AtomicInteger();
+    private final Admission<Channel> admission = new Admission<>(this::start);
+    private final AtomicInteger started = new AtomicInteger();
 
     /** Creates a socket for at most so many connections. Asks for the maximum at each new one. */
     public BoundedServerChannel(IntSupplier maxConnections) {
@@ -32,15 +36,56 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
     protected int doReadMessages(List<Object> accepted) throws Exception {
         int count = super.doReadMessages(accepted);
         if (count > 0) {
-            Channel connection = (Channel) accepted.get(accepted.size() - 1);
-            if (connections.incrementAndGet() > maxConnections.getAsInt() || !admits.test(connection)) {
-                accepted.remove(accepted.size() - 1);
-                connections.decrementAndGet();
-                connection.unsafe().closeForcibly();
+            Channel connection = (Channel) accepted.remove(accepted.size() - 1);
+            if (started.get() + admission.waiting() < maxConnections.getAsInt() || closeOldestWaiting()) {
+                admission.add(connection);
             } else {
-                connection.closeFuture().addListener(closed -> connections.decrementAndGet());
+                connection.unsafe().closeForcibly();
             }
         }
         return count;
+    }
+
+    private void start(Channel connection, Runnable onStarted) {
+        if (admits.test(connection)) {
+            // The bootstrap assigns the connection to its thread, or closes it.
+            pipeline().fireChannelRead(connection);
+        } else {
+            connection.unsafe().closeForcibly();
+        }
+        if (!connection.isOpen()) {
+            report(onStarted);
+            return;
+        }
+        started.incrementAndGet();
+        connection.closeFuture().addListener(closed -> started.decrementAndGet());
+        try {
+            // Unlike an executed task, a scheduled one runs only after that thread has read from its connections again.
+            var unused = connection.eventLoop().schedule(() -> report(onStarted), 0, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException portCloses) {
+            // No further connection needs room.
+        }
+    }
+
+    private void report(Runnable onStarted) {
+        try {
+            eventLoop().execute(onStarted);
+        } catch (RejectedExecutionException portIsClosed) {
+            // No further connection needs room.
+        }
+    }
+
+    private boolean closeOldestWaiting() {
+        var oldest = admission.removeOldest();
+        oldest.ifPresent(connection -> connection.unsafe().closeForcibly());
+        return oldest.isPresent();
+    }
+
+    @Override
+    protected void doClose() throws Exception {
+        while (admission.waiting() > 0) {
+            closeOldestWaiting();
+        }
+        super.doClose();
     }
 }

@@ -48,7 +48,9 @@ public final class RpcServer implements AutoCloseable {
 
     private static final int CANCELLED_CALLS_SECONDS = 2;
 
-    private static final long HANDSHAKE_SECONDS = 5;
+    /** A client on an overloaded host that is dropped for being slow returns, and adds to the load. */
+    private static final long HANDSHAKE_SECONDS = 15;
+
     private static final long KEEPALIVE_SECONDS = 15;
     private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
     /** Idle connections are normal for watches. More frequent pings would reach thousands of them at the same time. */

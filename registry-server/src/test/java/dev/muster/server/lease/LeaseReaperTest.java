@@ -169,6 +169,63 @@ final class LeaseReaperTest {
     }
 
     @Test
+    void noLeaseEndsWhileAFleetReturnsAndThoseOfTheDeadEndAfterwards() {
+        long dead = Replicas.opened(replica, TTL);
+        List<Long> fleet = sessionsOfAnEarlierTerm(20 * ReturningSessions.FLEET / 2);
+
+        for (int returned = 0; returned < fleet.size(); returned += ReturningSessions.FLEET / 2) {
+            renewFor(Duration.ofSeconds(1), fleet.subList(0, returned + ReturningSessions.FLEET / 2));
+        }
+        assertThat(expiries()).isEmpty();
+
+        renewFor(ReturningSessions.WINDOW, fleet);
+        assertThat(exists(dead)).isFalse();
+        assertThat(fleet).allMatch(this::exists);
+    }
+
+    @Test
+    void fewReturningSessionsAndNewOnesDelayNoExpiry() {
+        long dead = Replicas.opened(replica, TTL);
+        List<Long> alive = new ArrayList<>(sessionsOfAnEarlierTerm(ReturningSessions.FLEET - 1));
+        loop.advance(ALMOST_TTL);
+        for (int i = 0; i < ReturningSessions.FLEET; i++) {
+            alive.add(Replicas.opened(replica, TTL));
+        }
+
+        renewFor(TICKS, alive);
+        assertThat(exists(dead)).isFalse();
+    }
+
+    @Test
+    void aReturnThatNeverEndsDelaysExpiriesOnlyForALimitedTime() {
+        long dead = Replicas.opened(replica, TTL);
+        int steps = (int) ReturningSessions.MAX_RETURN.toSeconds() / 4 + 1;
+        List<Long> fleet = sessionsOfAnEarlierTerm(steps * ReturningSessions.FLEET);
+
+        for (int step = 0; step < steps; step++) {
+            assertThat(exists(dead)).isEqualTo(step * 4L < ReturningSessions.MAX_RETURN.toSeconds());
+            renewFor(
+                    Duration.ofSeconds(4),
+                    fleet.subList(step * ReturningSessions.FLEET, (step + 1) * ReturningSessions.FLEET));
+        }
+    }
+
+    private List<Long> sessionsOfAnEarlierTerm(int count) {
+        List<Long> sessions = Stream.generate(() -> Replicas.opened(replica, TTL))
+                .limit(count)
+                .toList();
+        real.loseLeadership("", "").join();
+        real.lead().join();
+        loop.run();
+        return sessions;
+    }
+
+    private void renewFor(Duration time, List<Long> leases) {
+        reaper.renew(new LeaseRenewals(leases, loop.nanos()));
+        loop.advance(time);
+    }
+
+    @Test
     void anExpiryOfAnOlderTermIsRefused() {
         long lease = Replicas.granted(replica, TTL);
         CompletableFuture<Result> pending = new CompletableFuture<>();

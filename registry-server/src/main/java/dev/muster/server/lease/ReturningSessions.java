@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.lease;
+
+import dev.muster.core.session.Session;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Tells a new leader whether a fleet of clients is still reconnecting. That can take longer than their leases last. As long as many
+ * sessions return, the silence of the others shows only that they wait for their turn. Each session counts once in a term, so clients
+ * that reconnect all the time cannot delay expiries. Confined to the event loop.
+ */
+final class ReturningSessions {
+    /** A fleet is returning while so many sessions have returned within {@link #WINDOW}. */
+    static final int FLEET = 100;
+
+    /** Longer than a client waits for one node and pauses before it tries the next one. */
+    static final Duration WINDOW = Duration.ofSeconds(5);
+
+    /** No return lasts longer, from the start of the term. */
+    static final Duration MAX_RETURN = Duration.ofMinutes(2);
+
+    private final Set<Long> absent = new HashSet<>();
+    /** The times of the newest returns, at most {@link #FLEET}. */
+    private final ArrayDeque<Long> returns = new ArrayDeque<>();
+
+    private final long termStart;
+
+    /** Expects the sessions that exist at the start of a term. */
+    ReturningSessions(Iterable<Session> sessions, long termStart) {
+        this.termStart = termStart;
+        sessions.forEach(session -> absent.add(session.id()));
+    }
+
+    /** Records a keep-alive that is applied now. */
+    void onRenewal(LeaseRenewals renewals, long now) {
+        for (int position = 0; position < renewals.size() && !absent.isEmpty(); position++) {
+            if (absent.remove(renewals.lease(position))) {
+                returns.add(now);
+                if (returns.size() > FLEET) {
+                    returns.remove();
+                }
+            }
+        }
+    }
+
+    boolean isFleetReturning(long now) {
+        if (now - termStart >= MAX_RETURN.toNanos()) {
+            absent.clear();
+            return false;
+        }
+        return returns.size() == FLEET && now - returns.element() < WINDOW.toNanos();
+    }
+}
