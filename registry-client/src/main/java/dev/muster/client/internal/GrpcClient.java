@@ -167,7 +167,7 @@ public final class GrpcClient implements MusterClient {
                 home,
                 monitor,
                 options,
-                backoff(),
+                random,
                 calls.attemptTimeout(),
                 reads::lookupAtAnyNode,
                 this::fetchLeader);

@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,6 +94,7 @@ public final class Session {
     private final SilentLeaderProbe leaderProbe;
     private final StreamFailures failures;
     private final SessionLease lease;
+    private final LeaderRoute route;
     private final Set<SessionListener> listeners = new LinkedHashSet<>();
 
     private Phase phase = Phase.IDLE;
@@ -107,8 +109,6 @@ public final class Session {
      * not be.
      */
     private @Nullable Error errorAfterKeepAlive;
-    /** Whether the current stream was opened because the previous node named another leader. */
-    private boolean redirected;
 
     private enum Phase {
         /** Nothing has needed the session yet. */
@@ -133,7 +133,7 @@ public final class Session {
             HomeCluster cluster,
             ConnectionMonitor monitor,
             ClientOptions options,
-            Backoff backoff,
+            RandomGenerator random,
             Duration readTimeout,
             Consumer<PendingRead> readFallback,
             Function<String, CompletableFuture<String>> fetchLeader) {
@@ -143,7 +143,8 @@ public final class Session {
         this.monitor = monitor;
         this.credentialExpiry = new CredentialExpiry(loop, CredentialExpiry::log);
         this.options = options;
-        this.backoff = backoff;
+        this.backoff = new Backoff(random, () -> nodePool.addresses().size());
+        this.route = new LeaderRoute(loop, random);
         this.lease = new SessionLease(loop, options.sessionTtl());
         this.failures = new StreamFailures(nodePool::addresses);
         this.fetchLeader = fetchLeader;
@@ -317,7 +318,7 @@ public final class Session {
                 nodePool.channel(address).newCall(OPEN, CallOptions.DEFAULT), observer));
         opened.send(hello());
         opened.expectFrameWithin(helloTimeout());
-        leaderProbe.answerExpected(address);
+        leaderProbe.answerExpected(address, route.isOutage());
     }
 
     private ClientFrame hello() {
@@ -385,8 +386,7 @@ public final class Session {
         id = hello.getSession();
         history = new HistoryId(hello.getClusterId(), hello.getHeader().getEpochId());
         nodePool.leaderReported(hello.getLeader());
-        if (shouldRedirect(hello.getLeader(), from.address())) {
-            redirected = true;
+        if (route.redirects(isOtherUsableNode(hello.getLeader(), from.address()))) {
             from.cancel();
             connect();
             return;
@@ -405,15 +405,8 @@ public final class Session {
         return listeners.stream().filter(SessionListener::isRegistered).count();
     }
 
-    /**
-     * A direct stream to the leader saves a hop for every later write. Two nodes that name each other cause only one
-     * redirect.
-     */
-    private boolean shouldRedirect(String leader, String currentAddress) {
-        return !redirected
-                && !leader.isEmpty()
-                && !leader.equals(currentAddress)
-                && leader.equals(nodePool.leaderAddress());
+    private boolean isOtherUsableNode(String leader, String currentAddress) {
+        return !leader.isEmpty() && !leader.equals(currentAddress) && leader.equals(nodePool.leaderAddress());
     }
 
     private void endStream(Error error) {
@@ -427,13 +420,14 @@ public final class Session {
         failures.clear();
         cluster.served();
         leaderProbe.progressMade();
-        redirected = false;
+        route.progressMade();
     }
 
     private void streamEnded(NodeStream<ClientFrame, EncodedServerFrame> from, CallFailure failure) {
         LOG.debug("session {}: the stream to {} ended: {}", id, from.address(), failure.error());
         failures.add(from.address(), failure);
         stream = null;
+        route.streamEnded();
         requests.streamEnded();
         reportFailure(from.address(), failure);
         monitor.failed(ConnectionMonitor.Stream.SESSION, from.address(), failure);
@@ -530,7 +524,7 @@ public final class Session {
             }
             to.send(frame.build());
             if (!answerWasDue) {
-                leaderProbe.answerExpected(to.address());
+                leaderProbe.answerExpected(to.address(), false);
                 answerWasDue = true;
             }
         }
@@ -577,7 +571,7 @@ public final class Session {
     /** Leaves a node that only forwards the session as soon as the leader can be reached again. */
     private void returnToLeader(NodeStream<ClientFrame, EncodedServerFrame> from) {
         String leader = nodePool.reportedLeader();
-        if (!leader.equals(from.address()) && nodePool.isUsable(leader)) {
+        if (!leader.equals(from.address()) && nodePool.isUsable(leader) && route.mayMove()) {
             Futures.whenDone(
                     fetchLeader.apply(leader),
                     (named, failure) -> loop.execute(() -> {

@@ -5,7 +5,9 @@ import dev.muster.client.internal.connection.NodePool;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -21,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The connection of the session may also be broken while the cluster has a leader, because this client does not reach
  * it, or because the node that forwards the session does not. The session then continues at the node that named the
  * leader. A leader that still answers other calls is only slow, and the session stays. Each such move doubles the time
- * until the next one, until the session makes progress. Confined to the event loop.
+ * until the next one, until the session makes progress.
+ *
+ * <p>If the cause of the silence is overload, the probes of all clients add to it. So a node is not asked again before it has
+ * answered, and after an outage, when all clients return, there are no frequent probes. Confined to the event loop.
  */
 final class SilentLeaderProbe {
     static final Duration INTERVAL = Duration.ofMillis(150);
@@ -49,12 +54,16 @@ final class SilentLeaderProbe {
     private final BooleanSupplier answerDue;
     private final Moves moves;
 
+    /** The other nodes that owe the answer to a probe. */
+    private final Set<String> asked = new HashSet<>();
+
     private String address = "";
     private long lastMessageNanos;
     /** When the silent node was asked for its status, if it has not answered this either. */
     private @Nullable Long unansweredStatusNanos;
 
     private Duration patience = MIN_PATIENCE;
+    private Duration firstInterval = INTERVAL;
     private int probes;
     private int nextNode;
     private EventLoop.@Nullable Timer timer;
@@ -76,9 +85,10 @@ final class SilentLeaderProbe {
         this.moves = moves;
     }
 
-    /** Starts to watch the node at this address, which now owes an answer. */
-    void answerExpected(String silentAddress) {
+    /** Starts to watch the node at this address, which now owes an answer. {@code outage} is whether all clients wait for one. */
+    void answerExpected(String silentAddress, boolean outage) {
         address = silentAddress;
+        firstInterval = outage ? MIN_PATIENCE : INTERVAL;
         messageReceived();
         if (timer == null) {
             timer = loop.schedule(INTERVAL, this::check);
@@ -110,7 +120,7 @@ final class SilentLeaderProbe {
             return;
         }
         Duration silence = Duration.ofNanos(loop.nanoTime() - lastMessageNanos);
-        Duration remaining = INTERVAL.minus(silence);
+        Duration remaining = firstInterval.minus(silence);
         if (remaining.isNegative() || remaining.isZero()) {
             probe();
             remaining = nextInterval();
@@ -120,7 +130,7 @@ final class SilentLeaderProbe {
 
     private Duration nextInterval() {
         int doublings = Math.max(0, probes - FAST_PROBES);
-        Duration interval = INTERVAL.multipliedBy(1L << Math.min(doublings, Short.SIZE));
+        Duration interval = firstInterval.multipliedBy(1L << Math.min(doublings, Short.SIZE));
         return interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL;
     }
 
@@ -141,9 +151,13 @@ final class SilentLeaderProbe {
         boolean unreachable = unansweredStatusNanos != null && isOverdue(unansweredStatusNanos);
         nextNode = (nextNode + 1) % others.size();
         String other = others.get(nextNode);
+        if (!asked.add(other)) {
+            return;
+        }
         Futures.whenDone(
                 fetchLeader.apply(other),
                 (leader, failure) -> loop.execute(() -> {
+                    asked.remove(other);
                     boolean stillSilent =
                             silent.equals(address) && since == lastMessageNanos && answerDue.getAsBoolean();
                     if (stillSilent && leader != null && !leader.isEmpty()) {
@@ -174,12 +188,12 @@ final class SilentLeaderProbe {
         if (unansweredStatusNanos != null) {
             return;
         }
-        Long asked = loop.nanoTime();
-        unansweredStatusNanos = asked;
+        Long askedNanos = loop.nanoTime();
+        unansweredStatusNanos = askedNanos;
         Futures.whenDone(
                 fetchLeader.apply(address),
                 (leader, failure) -> loop.execute(() -> {
-                    if (leader != null && asked.equals(unansweredStatusNanos)) {
+                    if (leader != null && askedNanos.equals(unansweredStatusNanos)) {
                         unansweredStatusNanos = null;
                     }
                 }));

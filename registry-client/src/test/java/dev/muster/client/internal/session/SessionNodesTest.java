@@ -201,6 +201,30 @@ class SessionNodesTest {
     }
 
     @Test
+    void nodeThatOwesTheAnswerToAProbeIsNotAskedAgain() {
+        AtomicInteger probes = new AtomicInteger();
+        CompletableFuture<StatusResponse> late = new CompletableFuture<>();
+        other.status = request -> {
+            probes.incrementAndGet();
+            return late.join();
+        };
+        muster.startWrite("w");
+        FakeSession first = node.nextSession();
+        first.answerHello(11);
+        first.request();
+        await().until(() -> {
+            muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, 1);
+            return probes.get() > 0;
+        });
+
+        for (int i = 0; i < 3; i++) {
+            muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, 1);
+        }
+        late.complete(StatusResponse.getDefaultInstance());
+        assertThat(probes).hasValue(1);
+    }
+
+    @Test
     void leaderThatThisClientCannotReachIsUsedThroughAnotherNode() {
         CompletableFuture<StatusResponse> never = new CompletableFuture<>();
         node.status = request -> never.join();

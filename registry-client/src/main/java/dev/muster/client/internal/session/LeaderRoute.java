@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.session;
+
+import dev.muster.client.internal.loop.EventLoop;
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a session leaves a node that forwards it. A direct stream to the leader saves a hop for every later write, so it
+ * usually moves at once. After an outage, however, all clients return together, and the second connection of each would delay the
+ * first one of the others. The session then stays for a random time. Confined to the event loop.
+ */
+final class LeaderRoute {
+    /** Longer than a change of the leader takes. */
+    static final Duration OUTAGE = Duration.ofSeconds(2);
+
+    static final Duration MIN_STAY = Duration.ofSeconds(15);
+    static final Duration MAX_STAY = Duration.ofSeconds(75);
+
+    private final EventLoop loop;
+    private final RandomGenerator random;
+
+    /** Since when the session has no stream, if it has lost one or failed to get one. */
+    private @Nullable Long withoutStreamSince;
+
+    private long stayUntil;
+    /** Whether the current stream was opened because the previous node named another leader. */
+    private boolean redirected;
+
+    LeaderRoute(EventLoop loop, RandomGenerator random) {
+        this.loop = loop;
+        this.random = random;
+        this.stayUntil = loop.nanoTime();
+    }
+
+    void streamEnded() {
+        if (withoutStreamSince == null) {
+            withoutStreamSince = loop.nanoTime();
+        }
+    }
+
+    /** Returns whether the session has been without a stream for so long that all other clients probably are, too. */
+    boolean isOutage() {
+        return withoutStreamSince != null && loop.nanoTime() - withoutStreamSince >= OUTAGE.toNanos();
+    }
+
+    /**
+     * Records that a node has accepted the stream, and returns whether to open another one at the leader now. Two nodes that name each
+     * other cause only one redirect.
+     *
+     * @param forwarded whether that node has named another one as the leader, which this client can use
+     */
+    boolean redirects(boolean forwarded) {
+        if (isOutage()) {
+            stayUntil = loop.nanoTime() + random.nextLong(MIN_STAY.toNanos(), MAX_STAY.toNanos());
+        }
+        withoutStreamSince = null;
+        boolean redirects = forwarded && !redirected && mayMove();
+        redirected |= redirects;
+        return redirects;
+    }
+
+    /** Returns whether the session may give up a working stream for a direct one. */
+    boolean mayMove() {
+        return loop.nanoTime() - stayUntil >= 0;
+    }
+
+    /** Records that the current stream works. */
+    void progressMade() {
+        redirected = false;
+    }
+}
