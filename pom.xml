@@ -81,6 +81,7 @@
     <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
+    <asm.version>9.10.1</asm.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <gson.version>2.14.0</gson.version>
     <junit.version>5.14.1</junit.version>
@@ -321,6 +322,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>

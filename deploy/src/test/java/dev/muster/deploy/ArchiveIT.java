@@ -35,7 +35,7 @@ final class ArchiveIT {
     @Tag("long")
     void programsTakeTheirClassesFromTheArchiveOnceItIsMade() throws Exception {
         makeArchivesIn(folder.resolve("muster"));
-        assertThat(classesOfTheCli()).contains("source: shared objects file");
+        assertThat(classesOfTheCli()).contains("picocli.CommandLine source: shared objects file");
 
         Path classPath = distribution.resolve("lib/registry-cli.classpath");
         Files.writeString(classPath, Files.readString(classPath) + "\nanother build\n");
@@ -65,7 +65,7 @@ final class ArchiveIT {
 
     private String classesOfTheCli() throws Exception {
         return muster(Map.of("MUSTER_JAVA_OPTS", "-Xlog:class+load=info"), "version").lines().stream()
-                .filter(line -> line.contains("dev.muster.cli."))
+                .filter(line -> line.contains("dev.muster.cli.") || line.contains("picocli."))
                 .collect(Collectors.joining("\n"));
     }
 

@@ -12,12 +12,15 @@ import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.node.Endpoints;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * {@code muster tour}: the hidden commands that {@code hosts.sh} and {@code muster archive} call. Their words must not change,
@@ -69,7 +72,27 @@ public final class TourCommand {
     @Command(name = "train", header = "Creates the load for 'muster archive' on the nodes n1 and n2.")
     int train() {
         return run(client -> {
-            new Training(client).run(List.of("n1", "n2"));
+            new Training(client, this::connectToFirstNode).run(List.of("n1", "n2"));
+            return true;
+        });
+    }
+
+    @Command(
+            name = "upgrade-classes",
+            header = "Copies a jar with its classes in a format that 'muster archive' can store.")
+    int upgradeClasses(
+            @Parameters(paramLabel = "JAR", description = "A jar on the class path of the commands.") Path jar,
+            @Parameters(paramLabel = "COPY", description = "The file to be written.") Path copy)
+            throws IOException {
+        ClassUpgrade.copy(jar, copy);
+        return ExitCode.OK.number();
+    }
+
+    private void connectToFirstNode(Consumer<MusterClient> work) {
+        Endpoints first =
+                new Endpoints(endpoints().addresses().subList(0, 1), endpoints().origin());
+        context.callWithoutDiscovery(settings(first), client -> {
+            work.accept(client);
             return true;
         });
     }

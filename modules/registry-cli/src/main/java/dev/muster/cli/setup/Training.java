@@ -8,26 +8,39 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Creates load for {@code muster archive}, in which the JVM of the first node records the classes and methods that it
  * uses. Each node is the leader for a while, the first node last. Single-threaded.
+ *
+ * <p>JDK 25 compiles a method much later if it was not hot in training. So the load covers what runs once for each command, for each log
+ * entry, for each read barrier and for each connection, and each of these often enough for the optimizing compiler.
  */
 final class Training {
+    private static final String SERVICE = "training";
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long POLL_MILLIS = 100;
-    private static final int ROUNDS = 200;
+    private static final int BATCHES = 100;
     private static final int IN_FLIGHT = 64;
+    private static final int LONE_CALLS = 3_000;
+    private static final int LOCKS = 500;
+    private static final int CONNECTIONS = 150;
 
     private final MusterClient client;
+    private final Consumer<Consumer<MusterClient>> withNewClient;
 
-    Training(MusterClient client) {
+    /** {@code withNewClient} runs its argument with a client of the first node, and closes that client. */
+    Training(MusterClient client, Consumer<Consumer<MusterClient>> withNewClient) {
         this.client = client;
+        this.withNewClient = withNewClient;
     }
 
     /**
@@ -36,10 +49,37 @@ final class Training {
     void run(List<String> nodes) throws InterruptedException {
         for (int i = nodes.size() - 1; i >= 0; i--) {
             transferLeadership(nodes.get(i));
-            for (int round = 0; round < ROUNDS; round++) {
+            for (int round = 0; round < BATCHES; round++) {
                 writeAndRead(nodes.get(i) + "-" + round);
             }
+            withNewClient.accept(this::callOneByOne);
+            for (int round = 0; round < LOCKS; round++) {
+                client.lock("training", Duration.ofNanos(TIMEOUT_NANOS)).close();
+            }
+            for (int round = 0; round < CONNECTIONS; round++) {
+                withNewClient.accept(Training::registerAndWatch);
+            }
         }
+    }
+
+    private void callOneByOne(MusterClient watcher) {
+        try (ServiceView view = watcher.view(SERVICE)) {
+            view.ready().join();
+            for (int i = 0; i < LONE_CALLS; i++) {
+                InstanceKey key = InstanceKey.of(SERVICE, "i-" + i % 8);
+                client.writeAsync(Change.register(instance(key))).join();
+                client.lookup(LookupQuery.of(SERVICE).id(key.id()));
+            }
+        }
+    }
+
+    private static void registerAndWatch(MusterClient member) {
+        member.register(instance(InstanceKey.of(SERVICE, "member")));
+        member.view(SERVICE).ready().join();
+    }
+
+    private static ServiceInstance instance(InstanceKey key) {
+        return ServiceInstance.of(key).endpoint("grpc", "127.0.0.1", 9_000);
     }
 
     private void transferLeadership(String node) throws InterruptedException {
@@ -58,11 +98,10 @@ final class Training {
     }
 
     private void writeAndRead(String round) {
-        String service = "training-" + round;
+        String service = SERVICE + "-" + round;
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (int i = 0; i < IN_FLIGHT; i++) {
-            calls.add(client.writeAsync(Change.register(
-                    ServiceInstance.of(InstanceKey.of(service, "i-" + i)).endpoint("grpc", "127.0.0.1", 9_000))));
+            calls.add(client.writeAsync(Change.register(instance(InstanceKey.of(service, "i-" + i)))));
         }
         calls.forEach(CompletableFuture::join);
         calls.clear();
