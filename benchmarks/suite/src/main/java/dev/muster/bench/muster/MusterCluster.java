@@ -189,7 +189,8 @@ public final class MusterCluster implements Cluster {
 
     /** Reads a metric without labels from each node. */
     public List<Long> metric(String name) throws IOException, InterruptedException {
-        HttpClient http = HttpClient.newHttpClient();
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         List<Long> values = new ArrayList<>();
         for (int node = 0; node < nodes.size(); node++) {
             URI page = URI.create("http://127.0.0.1:" + (Ports.of(BASE, node) + HTTP_OFFSET) + "/metrics");

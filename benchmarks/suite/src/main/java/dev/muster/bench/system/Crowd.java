@@ -70,6 +70,7 @@ public final class Crowd implements AutoCloseable {
                         // The second compiler would take more processor time from the servers than it saves in a
                         // minute.
                         "-XX:TieredStopAtLevel=1",
+                        "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
                         CrowdMember.class.getName(),
