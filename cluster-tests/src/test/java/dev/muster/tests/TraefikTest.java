@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Traefik takes its routes from the bridge for Consul. */
-@ClusterTest(nodes = 1, embedded = true, settings = "consul=on")
+@ClusterTest(nodes = 1, embedded = true, settings = {"consul=on", "consul.registration=on"})
 @Tag("long")
 @Timeout(180)
 final class TraefikTest {
@@ -78,6 +79,36 @@ final class TraefikTest {
         awaitAnswers(orders, Map.of("o1", 5, "o2", 15));
         second.update(InstanceUpdate.none().status(InstanceStatus.DRAINING));
         awaitAnswers(orders, Map.of("o1", REQUESTS));
+    }
+
+    /** The default id of Spring is the same on all hosts. */
+    @Test
+    void itTellsHostsWithTheSameIdApart(TestCluster cluster) throws IOException, InterruptedException {
+        List<String> hosts = List.of("127.0.0.2", "127.0.0.3");
+        for (String host : hosts) {
+            callAgent(cluster, host, "service/register", """
+                    {"ID": "shop-8080", "Name": "shop", "Port": %d, "Check": {"TTL": "10m", "Status": "passing"}}
+                    """.formatted(startServer(cluster, host, host)));
+        }
+        URI shop = startTraefik(cluster).resolve("/shop");
+        awaitAnswers(shop, Map.of("127.0.0.2", 10, "127.0.0.3", 10));
+
+        callAgent(cluster, "127.0.0.2", "check/fail/service:shop-8080", "");
+
+        awaitAnswers(shop, Map.of("127.0.0.3", REQUESTS));
+        for (String host : hosts) {
+            callAgent(cluster, host, "service/deregister/shop-8080", "");
+        }
+    }
+
+    /** Sends a call of a client on this host, as a load balancer forwards it. */
+    private static void callAgent(TestCluster cluster, String host, String call, String body)
+            throws IOException, InterruptedException {
+        URI url = URI.create("http://127.0.0.1:" + (cluster.node(1).port() + HTTP_PORT_OFFSET) + "/v1/agent/" + call);
+        HttpResponse<String> response = HTTP.send(
+                HttpRequest.newBuilder(url).header("X-Forwarded-For", host).PUT(BodyPublishers.ofString(body)).build(),
+                BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     private static ServiceInstance instance(TestCluster cluster, String service, String id) throws IOException {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The bridge answers as a real Consul does, except for what the manual lists. */
-@ClusterTest(nodes = 1, embedded = true, settings = "consul=on")
+@ClusterTest(nodes = 1, embedded = true, settings = {"consul=on", "consul.registration=on"})
 @Tag("long")
 final class ConsulComparisonTest {
     private static final int HTTP_PORT_OFFSET = 2;
@@ -29,6 +29,8 @@ final class ConsulComparisonTest {
         Random random = new Random(Seeds.of(ClusterTest.SEED_PROPERTY));
 
         new ConsulReads(both, consul, muster).compare(random);
+        new ConsulRegistrations(both, consul, muster).compare(random);
+java.nio.file.Files.write(java.nio.file.Path.of("/tmp/w/cr/diffs"), both.differences().stream().map(Object::toString).toList()); //DEBUG
 
         assertThat(listedDifferences().problems(both.differences())).isEmpty();
     }

@@ -20,7 +20,7 @@ final class ConsulProtocol implements Protocol {
     @Override
     public Optional<String> key(String field, JsonElement item) {
         if (item instanceof JsonObject object) {
-            JsonObject named = object.has("Service") ? object.getAsJsonObject("Service") : object;
+            JsonObject named = object.get("Service") instanceof JsonObject service ? service : object;
             return Stream.of("CheckID", "ServiceID", "Node", "ID")
                     .filter(named::has)
                     .map(name -> named.get(name).getAsString())
