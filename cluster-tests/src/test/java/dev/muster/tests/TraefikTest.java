@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Traefik takes its routes from the bridge for Consul. */
-@ClusterTest(nodes = 1, embedded = true, settings = {"consul=on", "consul.registration=on"})
+@ClusterTest(
+        nodes = 1,
+        embedded = true,
+        settings = {"consul=on", "consul.registration=on"})
 @Tag("long")
 @Timeout(180)
 final class TraefikTest {
@@ -106,7 +109,10 @@ final class TraefikTest {
             throws IOException, InterruptedException {
         URI url = URI.create("http://127.0.0.1:" + (cluster.node(1).port() + HTTP_PORT_OFFSET) + "/v1/agent/" + call);
         HttpResponse<String> response = HTTP.send(
-                HttpRequest.newBuilder(url).header("X-Forwarded-For", host).PUT(BodyPublishers.ofString(body)).build(),
+                HttpRequest.newBuilder(url)
+                        .header("X-Forwarded-For", host)
+                        .PUT(BodyPublishers.ofString(body))
+                        .build(),
                 BodyHandlers.ofString());
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }

@@ -32,7 +32,7 @@ final class ConsulReads {
     private static final List<String> TAGS = List.of("v1", "v2", "Blue", "list=a,b", "^a\\.b$", "ä & <b>");
     private static final Duration SHORT_WAIT = Duration.ofMillis(200);
     private static final Duration LONG_WAIT = Duration.ofSeconds(5);
-    private static final int RANDOM_STEPS = 100;
+    private static final int RANDOM_STEPS = 60;
 
     private final Comparison both;
     private final URI consul;

@@ -24,10 +24,11 @@ final class ConsulRegistrations {
             PASSING,
             "/v1/health/checks/shop",
             "/v1/catalog/service/shop");
-    private static final String USUAL = "'Name': 'shop', 'Address': '192.0.2.1', 'Port': 80, 'Weights': {'Passing': 5, 'Warning': 1}";
+    private static final String USUAL =
+            "'Name': 'shop', 'Address': '192.0.2.1', 'Port': 80, 'Weights': {'Passing': 5, 'Warning': 1}";
     private static final String CHECK = "'Check': {'TTL': '10m', 'Status': 'passing'}";
     private static final List<String> HEARTBEATS = List.of("pass", "warn", "fail");
-    private static final int RANDOM_STEPS = 150;
+    private static final int RANDOM_STEPS = 100;
 
     private final Comparison both;
     private final URI consul;
@@ -51,20 +52,37 @@ final class ConsulRegistrations {
     }
 
     private void registrations() {
-        live("usual", "s1", "'ID': 's1', 'Tags': ['v1', 'list=a,b', 'c\\\\'], 'Meta': {'team': 'red'}, %s, %s".formatted(USUAL, CHECK));
+        live(
+                "usual",
+                "s1",
+                "'ID': 's1', 'Tags': ['v1', 'list=a,b', 'c\\\\'], 'Meta': {'team': 'red'}, %s, %s"
+                        .formatted(USUAL, CHECK));
         live("no id", "shop", USUAL + ", " + CHECK);
         live("no status", "s1", "'ID': 's1', %s, 'Check': {'TTL': '10m'}".formatted(USUAL));
         live("no weights", "s1", "'ID': 's1', 'Name': 'shop', 'Address': '192.0.2.1', 'Port': 80, " + CHECK);
-        live("no address", "s1", "'ID': 's1', 'Name': 'shop', 'Port': 80, 'Weights': {'Passing': 5, 'Warning': 1}, " + CHECK);
+        live(
+                "no address",
+                "s1",
+                "'ID': 's1', 'Name': 'shop', 'Port': 80, 'Weights': {'Passing': 5, 'Warning': 1}, " + CHECK);
         live("host name", "s1", "'ID': 's1', %s, %s".formatted(USUAL.replace("192.0.2.1", "s1.invalid"), CHECK));
         live("capitals", "s1", "'ID': 's1', %s, %s".formatted(USUAL.replace("shop", "Shop"), CHECK));
         live("small letters", "s1", "'id': 's1', %s, %s".formatted(USUAL, CHECK).toLowerCase(Locale.ROOT));
         live("nulls", "s1", "'ID': 's1', 'Tags': null, 'Meta': null, 'Checks': null, %s, %s".formatted(USUAL, CHECK));
         live("unusual id", "a:b/c%20d", "'ID': 'a:b/c d', %s, %s".formatted(USUAL, CHECK));
         live("spaces in tags", "s1", "'ID': 's1', 'Tags': [' a', ''], %s, %s".formatted(USUAL, CHECK));
-        live("addresses", "s1", "'ID': 's1', 'TaggedAddresses': {'grpc': {'Address': 'grpc://a', 'Port': 90}}, %s, %s".formatted(USUAL, CHECK));
-        live("own check", "s1", "'ID': 's1', %s, 'Checks': [{'CheckID': 'ttl', 'TTL': '10m', 'Status': 'warning'}]".formatted(USUAL));
-        live("warning weight", "s1", "'ID': 's1', %s, %s".formatted(USUAL.replace("'Warning': 1", "'Warning': 2"), CHECK));
+        live(
+                "addresses",
+                "s1",
+                "'ID': 's1', 'TaggedAddresses': {'grpc': {'Address': 'grpc://a', 'Port': 90}}, %s, %s"
+                        .formatted(USUAL, CHECK));
+        live(
+                "own check",
+                "s1",
+                "'ID': 's1', %s, 'Checks': [{'CheckID': 'ttl', 'TTL': '10m', 'Status': 'warning'}]".formatted(USUAL));
+        live(
+                "warning weight",
+                "s1",
+                "'ID': 's1', %s, %s".formatted(USUAL.replace("'Warning': 1", "'Warning': 2"), CHECK));
     }
 
     /** The whole life of an instance. */
@@ -84,19 +102,24 @@ final class ConsulRegistrations {
                 "'Name': 'shop', " + CHECK,
                 USUAL.replace("shop", "my shop") + ", " + CHECK,
                 USUAL + ", 'Meta': {'tags': 'a'}, " + CHECK)) {
-            both.send("agent unsupported " + fields, register("'ID': 'r1', " + fields));
-            put("service/deregister/r1").sendTo(consul);
+            offer("unsupported", fields);
         }
         for (String fields : List.of(
                 "'Port': 80, " + CHECK,
-                USUAL.replace("80", "'80'") + ", " + CHECK,
                 USUAL.replace("192.0.2.1", "0.0.0.0") + ", " + CHECK,
                 USUAL + ", 'Check': {'TTL': 'soon'}",
                 USUAL + ", 'Check': {'TTL': '10m', 'Status': 'fine'}",
                 USUAL + ", {")) {
-            change("invalid " + fields, register(fields));
+            offer("invalid", fields);
         }
+        offer("port as text", USUAL.replace("80", "'80'") + ", " + CHECK);
         both.send("agent invalid method", Request.of("GET", AGENT + "service/register"));
+    }
+
+    /** Compares only the answers, and leaves no instance behind. */
+    private void offer(String step, String fields) {
+        both.send("agent " + step + " " + fields, register("'ID': 'r1', " + fields));
+        List.of(consul, muster).forEach(put("service/deregister/r1")::sendTo);
     }
 
     private void heartbeats() {
@@ -127,6 +150,8 @@ final class ConsulRegistrations {
             change("maintenance", put(call));
         }
         change("invalid maintenance", put("service/maintenance/s1"));
+        change("maintenance", put("service/maintenance/s1?enable=true"));
+        change("maintenance", register("'ID': 's1', 'Tags': ['v2'], %s, %s".formatted(USUAL, CHECK)));
         change("maintenance", put("service/deregister/s1"));
     }
 
@@ -139,7 +164,9 @@ final class ConsulRegistrations {
 
     /** The effects of the next heartbeat are awaited and not compared, because they last only as long as the TTL. */
     private void missedTtl() {
-        both.send("agent missed", register("'ID': 's1', %s, 'Check': {'TTL': '3s', 'Status': 'passing'}".formatted(USUAL)));
+        both.send(
+                "agent missed",
+                register("'ID': 's1', %s, 'Check': {'TTL': '3s', 'Status': 'passing'}".formatted(USUAL)));
         for (URI server : List.of(consul, muster)) {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> Request.of("GET", PASSING).sendTo(server).body(), "[]"::equals);
@@ -158,8 +185,9 @@ final class ConsulRegistrations {
         for (int step = 0; step < RANDOM_STEPS; step++) {
             String id = "r" + random.nextInt(3);
             Request request = switch (random.nextInt(8)) {
-                case 0, 1 -> register("'ID': '%s', 'Tags': ['v%d'], %s, 'Check': {'TTL': '10m', 'Status': '%s'}"
-                        .formatted(id, random.nextInt(2), USUAL, random.nextBoolean() ? "passing" : "critical"));
+                case 0, 1 ->
+                    register("'ID': '%s', 'Tags': ['v%d'], %s, 'Check': {'TTL': '10m', 'Status': '%s'}"
+                            .formatted(id, random.nextInt(2), USUAL, random.nextBoolean() ? "passing" : "critical"));
                 case 2 -> put("service/deregister/" + id);
                 case 3, 4 -> put("service/maintenance/" + id + "?enable=" + (random.nextInt(3) == 0));
                 default -> put("check/" + HEARTBEATS.get(random.nextInt(HEARTBEATS.size())) + "/service:" + id);

@@ -38,7 +38,7 @@ final class ConsulInstance {
     }
 
     ConsulNode node() {
-        return new ConsulNode(endpoint.getHost());
+        return new ConsulNode(endpoint.getHost(), registration.map(ConsulEntry::agent));
     }
 
     List<String> tags() {
@@ -109,16 +109,20 @@ final class ConsulInstance {
                 || (instance.getStatus() == Status.STATUS_UP && !Instances.takesRequests(instance));
         String id = id();
         String checkId = registration.map(entry -> entry.check().id()).orElse("service:" + id);
+        String name =
+                registration.isPresent() ? "Service '" + instance.getKey().getService() + "' check" : "Muster status";
+        String type = registration.isPresent() ? "ttl" : "";
         JsonObject check = new JsonObject();
         check.addProperty("Node", endpoint.getHost());
         check.addProperty("CheckID", drains ? "_service_maintenance:" + id : checkId);
-        check.addProperty("Name", drains ? "Service Maintenance Mode" : "Muster status");
+        check.addProperty("Name", drains ? "Service Maintenance Mode" : name);
         check.addProperty("Status", status());
         check.addProperty("Notes", "");
         check.addProperty("Output", "");
         check.addProperty("ServiceID", id);
         check.addProperty("ServiceName", instance.getKey().getService());
         check.add("ServiceTags", array(tags));
+        check.addProperty("Type", drains ? "maintenance" : type);
         addIndexes(check);
         return check;
     }
