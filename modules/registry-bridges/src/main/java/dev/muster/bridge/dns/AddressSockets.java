@@ -57,15 +57,15 @@ final class AddressSockets {
     /** Opens sockets for new addresses, and closes those of addresses that are gone. Returns whether there were new ones. */
     boolean update() {
         List<InetAddress> current = addresses.get();
-        bound.entrySet().removeIf(socket -> {
-            // An address of IPv6 cannot be bound in its first seconds, so a failure is not final.
-            boolean isUseless =
-                    !current.contains(socket.getKey()) || socket.getValue().cause() != null;
-            if (isUseless) {
-                var unused = socket.getValue().channel().close();
+        // A socket that has failed is closed. An address of IPv6 cannot be bound in its first seconds, so a failure is
+        // not final.
+        bound.values().removeIf(socket -> socket.cause() != null);
+        bound.forEach((address, socket) -> {
+            if (!current.contains(address)) {
+                var unused = socket.channel().close();
             }
-            return isUseless;
         });
+        bound.keySet().retainAll(current);
         int before = bound.size();
         for (InetAddress address : current) {
             if (bound.size() < MAX_ADDRESSES && !bound.containsKey(address)) {
