@@ -52,6 +52,11 @@ final class ForeignProgram implements AutoCloseable {
 
     /** Starts the application with Spring Boot 2, 3 or 4. */
     static ForeignProgram startSpring(int version, Path folder, String name, List<String> arguments) {
+        return startSpring(version, folder, name, 0, arguments);
+    }
+
+    /** Starts the application at this port; 0 means any. */
+    static ForeignProgram startSpring(int version, Path folder, String name, int port, List<String> arguments) {
         try {
             Path module = version == 3 ? SPRING : SPRING.resolveSibling("bridge-spring-" + version + "-clients");
             String classPath = SPRING.resolve("target/classes").toAbsolutePath().normalize()
@@ -65,7 +70,7 @@ final class ForeignProgram implements AutoCloseable {
                     "-cp",
                     classPath,
                     "dev.muster.bridge.clients.DiscoveringApplication",
-                    "--server.port=0",
+                    "--server.port=" + port,
                     "--spring.main.banner-mode=off",
                     "--spring.application.name=" + name));
             command.addAll(arguments);
@@ -156,6 +161,27 @@ final class ForeignProgram implements AutoCloseable {
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Sends SIGSTOP. */
+    void pause() {
+        signal("STOP");
+    }
+
+    /** Sends SIGCONT. */
+    void resume() {
+        signal("CONT");
+    }
+
+    private void signal(String name) {
+        for (ProcessHandle program : process.descendants().toList()) {
+            try {
+                Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + program.pid()).start();
+                assertThat(kill.onExit().join().exitValue()).isZero();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 
