@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * Finds the instances that clients of Consul have registered, because their calls name no service. Each answer follows from the
- * given state alone; the index only saves reading the services that are the same as in the last state. Thread-safe.
+ * given state alone; the index only saves reading the instances that are the same as in the last state. Thread-safe.
  */
 public final class AgentIndex {
     /** The instances of a service at a revision, by their ids in this registry. */
@@ -65,14 +65,12 @@ public final class AgentIndex {
     }
 
     private static Service read(ServiceEntry service, Service before) {
-        Map<String, Registered> instances = new HashMap<>();
-        for (InstanceRecord record : service.unordered()) {
-            Registered known = before.instances().get(record.id());
-            if (known != null && known.record().modifyRevision() == record.modifyRevision()) {
-                instances.put(record.id(), known);
-            } else {
-                Registered.of(record).ifPresent(found -> instances.put(record.id(), found));
-            }
+        // Threads can arrive with their states in another order than these were created in.
+        Service base = before.revision() < service.revision() ? before : ABSENT;
+        Map<String, Registered> instances = new HashMap<>(base.instances());
+        instances.keySet().removeIf(id -> service.instance(id) == null);
+        for (InstanceRecord record : service.changedSince(Math.max(0, base.revision()))) {
+            instances.compute(record.id(), (id, former) -> Registered.of(record).orElse(null));
         }
         return new Service(service.revision(), Map.copyOf(instances));
     }
