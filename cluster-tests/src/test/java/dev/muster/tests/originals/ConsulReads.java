@@ -32,6 +32,7 @@ final class ConsulReads {
     private static final List<String> TAGS = List.of("v1", "v2", "Blue", "list=a,b", "^a\\.b$", "ä & <b>");
     private static final Duration SHORT_WAIT = Duration.ofMillis(200);
     private static final Duration LONG_WAIT = Duration.ofSeconds(5);
+    private static final Duration UNTIL_A_CHANGE = Duration.ofSeconds(30);
     private static final int RANDOM_STEPS = 60;
 
     private final Comparison both;
@@ -39,6 +40,12 @@ final class ConsulReads {
     private final URI muster;
 
     private record Instance(String service, String id, String host, List<String> tags, int weight, boolean isUp) {}
+
+    /** The index of a list at each server. */
+    private record Position(String list, long original, long muster) {}
+
+    /** A blocking query at each server. */
+    private record Waiting(String list, CompletableFuture<Answer> original, CompletableFuture<Answer> muster) {}
 
     ConsulReads(Comparison both, URI consul, URI muster) {
         this.both = both;
@@ -129,31 +136,33 @@ final class ConsulReads {
     private void blockingQueries() {
         Instance added = new Instance("orders", "o9", "192.0.2.9", List.of("new"), 100, false);
         for (String list : LISTS) {
-            Map<URI, Long> known = Map.of(consul, index(list, consul), muster, index(list, muster));
-            Map<URI, CompletableFuture<Answer>> waiting = new HashMap<>();
-            known.forEach((server, index) -> waiting.put(server, block(list, server, index, Duration.ofSeconds(30))));
-            compareWaits("no change", list, known, 0, SHORT_WAIT);
-            assertThat(waiting.values()).as(list).noneMatch(CompletableFuture::isDone);
+            Position known = position(list, 0);
+            Waiting waiting = block(known, UNTIL_A_CHANGE);
+            compare("no change", block(known, SHORT_WAIT));
+            assertThat(List.of(waiting.original(), waiting.muster())).as(list).noneMatch(CompletableFuture::isDone);
 
             register(added);
-            compare("change", list, waiting);
-            compareWaits("older index", list, known, 0, Duration.ofSeconds(30));
+            compare("change", waiting);
+            compare("older index", block(known, UNTIL_A_CHANGE));
             remove(added);
         }
-        Map<URI, Long> known = Map.of(consul, index(HEALTH, consul), muster, index(HEALTH, muster));
-        compareWaits("higher index", HEALTH, known, 1_000, LONG_WAIT);
+        compare("higher index", block(position(HEALTH, 1_000), LONG_WAIT));
     }
 
-    private void compareWaits(String step, String list, Map<URI, Long> known, long offset, Duration wait) {
-        Map<URI, CompletableFuture<Answer>> waiting = new HashMap<>();
-        known.forEach((server, index) -> waiting.put(server, block(list, server, index + offset, wait)));
-        compare(step, list, waiting);
+    private Position position(String list, long offset) {
+        return new Position(list, index(list, consul) + offset, index(list, muster) + offset);
     }
 
-    private void compare(String step, String list, Map<URI, CompletableFuture<Answer>> waiting) {
+    private Waiting block(Position known, Duration wait) {
+        String list = known.list();
+        return new Waiting(
+                list, block(list, consul, known.original(), wait), block(list, muster, known.muster(), wait));
+    }
+
+    private void compare(String step, Waiting waiting) {
         Comparison.Answers answers = new Comparison.Answers(
-                waiting.get(consul).join(), waiting.get(muster).join());
-        both.compare(step, Request.of("GET", list), answers);
+                waiting.original().join(), waiting.muster().join());
+        both.compare(step, Request.of("GET", waiting.list()), answers);
     }
 
     /** Sends a blocking query. The answer gets two further headers: whether it took the whole time, and how the index has moved. */
