@@ -27,7 +27,14 @@ public final class GrpcRegistrations {
     private final Session session;
     private final RandomGenerator random;
     private final Executor callbacks;
-    private final ConcurrentMap<InstanceKey, MaintainedRegistration> registrations = new ConcurrentHashMap<>();
+    private final ConcurrentMap<InstanceKey, Entry> registrations = new ConcurrentHashMap<>();
+
+    /** A registration, and the future of its caller. If that has failed, the registration is about to be closed. */
+    private record Entry(MaintainedRegistration registration, CompletableFuture<Registration> accepted) {
+        boolean isOver() {
+            return registration.state().isFinal() || accepted.isCompletedExceptionally();
+        }
+    }
 
     public GrpcRegistrations(
             ClientOptions options,
@@ -48,8 +55,8 @@ public final class GrpcRegistrations {
     public CompletableFuture<Registration> register(ServiceInstance instance) {
         MaintainedRegistration registration = create(instance, Claim.NONE);
         CompletableFuture<Registration> accepted = Futures.forCaller(registration.acceptance(), Function.identity());
+        start(new Entry(registration, accepted));
         loop.execute(() -> {
-            registration.start();
             EventLoop.Timer timer = loop.schedule(
                     options.requestTimeout(), () -> accepted.completeExceptionally(registration.timeoutException()));
             Futures.whenDone(accepted, (done, failure) -> {
@@ -65,13 +72,13 @@ public final class GrpcRegistrations {
     /** Registers an instance, whenever the registry accepts it. */
     public Registration announce(ServiceInstance instance, Claim claim) {
         MaintainedRegistration registration = create(instance, claim);
-        loop.execute(registration::start);
+        start(new Entry(registration, CompletableFuture.completedFuture(registration)));
         return registration;
     }
 
     private MaintainedRegistration create(ServiceInstance instance, Claim claim) {
         ServiceInstance qualified = instance.namespace().isEmpty() ? instance.namespace(options.namespace()) : instance;
-        MaintainedRegistration created = new MaintainedRegistration(
+        return new MaintainedRegistration(
                 Change.register(qualified),
                 claim,
                 loop,
@@ -81,22 +88,29 @@ public final class GrpcRegistrations {
                 new Backoff(random, () -> 1),
                 callbacks,
                 this::remove);
-        MaintainedRegistration current = registrations.compute(
-                qualified.key(),
-                (key, before) -> before == null || before.state().isFinal() ? created : before);
-        if (current != created) {
-            throw new IllegalStateException(qualified.key()
-                    + " is registered by this client already (expected: one registration of each instance)");
+    }
+
+    private void start(Entry entry) {
+        InstanceKey key = entry.registration.instance().key();
+        Entry before = registrations.get(key);
+        if (registrations.merge(key, entry, (current, next) -> current.isOver() ? next : current).registration
+                != entry.registration) {
+            throw new IllegalStateException(
+                    key + " is registered by this client already (expected: one registration of each instance)");
         }
-        return created;
+        if (before != null) {
+            loop.execute(before.registration::closeAsync);
+        }
+        loop.execute(entry.registration::start);
     }
 
     private void remove(MaintainedRegistration registration) {
-        registrations.remove(registration.instance().key(), registration);
+        registrations.computeIfPresent(
+                registration.instance().key(), (key, entry) -> entry.registration == registration ? null : entry);
     }
 
     /** Ends all registrations. The end of the session deregisters the instances. Called on the event loop. */
     public void clientClosed() {
-        List.copyOf(registrations.values()).forEach(MaintainedRegistration::clientClosed);
+        List.copyOf(registrations.values()).forEach(entry -> entry.registration.clientClosed());
     }
 }

@@ -148,6 +148,25 @@ final class RegistrationTest extends RegistrationFixture {
     }
 
     @Test
+    void instanceCanBeRegisteredAgainAsSoonAsItsCallHasFailed() {
+        CompletableFuture<Registration> repeated = muster.client
+                .registerAsync(TestClient.instance("p1"))
+                .exceptionallyCompose(timeout -> muster.client.registerAsync(TestClient.instance("p1")));
+        FakeSession stream = node.nextSession();
+        stream.answerHello(11);
+        Request first = stream.request();
+        settle(stream);
+        muster.loop.advance(TestClient.TIMEOUT);
+        assertThat(repeated).isNotDone();
+
+        Request second = stream.request();
+        stream.accept(first, 5);
+        stream.accept(second, 6);
+        assertThat(done(repeated).state()).isEqualTo(State.REGISTERED);
+        assertThat(stream.request().getDeregister().getIncarnation()).isEqualTo(5);
+    }
+
+    @Test
     void announcedInstanceIsRegisteredWhenTheRegistryComes() {
         node.kill();
         Registration me = muster.client.announce(TestClient.instance("p1"));
