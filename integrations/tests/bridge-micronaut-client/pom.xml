@@ -16,6 +16,7 @@
   <properties>
     <micronaut.version>4.9.4</micronaut.version>
     <micronaut-discovery.version>4.7.2</micronaut-discovery.version>
+    <logback.version>1.5.18</logback.version>
     <!-- The versions are those of Micronaut. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A client of Consul that sends its heartbeats to one node, while the cluster has outages that last longer than its TTL. */
 @ClusterTest(
@@ -37,6 +38,7 @@ final class ConsulHeartbeatsTest {
     private static final String MARKED = "its check had no heartbeat";
 
     @Test
+    @Timeout(value = 300, unit = TimeUnit.SECONDS)
     void noOutageMakesTheInstanceDownButTheEndOfItsHeartbeatsDoes(TestCluster cluster) throws Exception {
         TestNode leader = cluster.awaitLeader();
         TestNode used = cluster.followers().get(0);

@@ -4,6 +4,7 @@ package dev.muster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.Change;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
@@ -50,8 +51,8 @@ final class ConsulRegistrationClientsTest {
         muster.register(ServiceInstance.of("web", "w2").endpoint("http", "web.invalid", 80));
         int port = cluster.sparePort();
         List<ForeignProgram> programs = List.of(
-                startSpring(cluster, 1, "127.0.0.2", port),
-                startSpring(cluster, 2, "127.0.0.3", port),
+                startSpring(cluster, 1, "127.0.0.2", port, false),
+                startSpring(cluster, 2, "127.0.0.3", port, true),
                 startMicronaut(cluster, 3, "127.0.0.4", port));
         List<String> all = List.of(
                 "orders/127.0.0.2:" + port,
@@ -91,6 +92,12 @@ final class ConsulRegistrationClientsTest {
                 .atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(statuses(muster)).hasSize(3).containsOnly(InstanceStatus.UP));
 
+        // After a removal, these two register again.
+        muster.writeAll(List.of(
+                Change.deregister(muster.lookup("orders").instances().get(1).key()),
+                Change.deregister(muster.lookup("billing").instances().get(0).key())));
+        awaitStatuses(muster, InstanceStatus.UP, InstanceStatus.UP, InstanceStatus.UP);
+
         paused.forEach(ForeignProgram::close);
         awaitStatuses(muster, InstanceStatus.UP);
         assertThat(muster.lookup("orders").instances())
@@ -112,7 +119,8 @@ final class ConsulRegistrationClientsTest {
                 .toList();
     }
 
-    private static ForeignProgram startSpring(TestCluster cluster, int node, String host, int port) throws IOException {
+    private static ForeignProgram startSpring(
+            TestCluster cluster, int node, String host, int port, boolean registersAgain) throws IOException {
         return cluster.closedWithCluster(ForeignProgram.startSpring(
                 3,
                 Files.createDirectories(cluster.folder().resolve(host)),
@@ -127,6 +135,7 @@ final class ConsulRegistrationClientsTest {
                         "--spring.cloud.consul.discovery.hostname=" + host,
                         "--spring.cloud.consul.discovery.query-passing=true",
                         "--spring.cloud.consul.discovery.heartbeat.enabled=true",
+                        "--spring.cloud.consul.discovery.heartbeat.reregister-service-on-failure=" + registersAgain,
                         "--spring.cloud.consul.discovery.heartbeat.interval-ratio=0.1",
                         "--spring.cloud.consul.discovery.heartbeat.ttl=" + TTL.toSeconds() + "s")));
     }
