@@ -51,11 +51,7 @@ final class ConsulHeartbeatsTest {
         }
         ScheduledExecutorService client = Executors.newSingleThreadScheduledExecutor();
         try {
-            var unused = client.scheduleWithFixedDelay(
-                    () -> HTTP.sendAsync(request(used, "PUT", PASS, ""), BodyHandlers.discarding()),
-                    0,
-                    300,
-                    TimeUnit.MILLISECONDS);
+            var unused = client.scheduleWithFixedDelay(() -> startHeartbeat(used), 0, 300, TimeUnit.MILLISECONDS);
 
             // The former leader gets no heartbeats any more.
             cluster.network().isolate(leader);
@@ -86,6 +82,11 @@ final class ConsulHeartbeatsTest {
         eventually().untilAsserted(() -> assertThat(passing(leader)).isEqualTo("[]"));
         assertThat(send(leader, "PUT", PASS, "").statusCode()).isEqualTo(200);
         eventually().untilAsserted(() -> assertThat(passing(used)).contains("\"ID\":\"o1\""));
+    }
+
+    /** Like real clients, this one goes on whatever the answer is. */
+    private static void startHeartbeat(TestNode node) {
+        var unused = HTTP.sendAsync(request(node, "PUT", PASS, ""), BodyHandlers.discarding());
     }
 
     private static void staysPassing(TestNode... nodes) {

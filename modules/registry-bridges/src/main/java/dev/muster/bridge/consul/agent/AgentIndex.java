@@ -70,7 +70,8 @@ public final class AgentIndex {
         Map<String, Registered> instances = new HashMap<>(base.instances());
         instances.keySet().removeIf(id -> service.instance(id) == null);
         for (InstanceRecord record : service.changedSince(Math.max(0, base.revision()))) {
-            instances.compute(record.id(), (id, former) -> Registered.of(record).orElse(null));
+            instances.remove(record.id());
+            Registered.of(record).ifPresent(found -> instances.put(record.id(), found));
         }
         return new Service(service.revision(), Map.copyOf(instances));
     }
