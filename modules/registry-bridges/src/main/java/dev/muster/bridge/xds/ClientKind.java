@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.xds;
 
-import com.google.protobuf.ByteString;
 import dev.muster.bridge.xds.v3.Node;
 
 /** The clients that need different responses. */
@@ -14,16 +13,8 @@ enum ClientKind {
      */
     ENVOY;
 
-    /** The field {@code user_agent_name} of a node. */
-    private static final int USER_AGENT = 6;
-
     /** Returns the kind of the client that describes itself so. Unknown clients count as gRPC. */
     static ClientKind of(Node node) {
-        return node.getUnknownFields()
-                        .getField(USER_AGENT)
-                        .getLengthDelimitedList()
-                        .contains(ByteString.copyFromUtf8("envoy"))
-                ? ENVOY
-                : GRPC;
+        return node.getUserAgentName().equals("envoy") ? ENVOY : GRPC;
     }
 }

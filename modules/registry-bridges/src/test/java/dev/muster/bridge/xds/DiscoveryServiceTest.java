@@ -4,8 +4,6 @@ package dev.muster.bridge.xds;
 import static dev.muster.bridge.States.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.Contact;
 import dev.muster.bridge.States;
@@ -227,16 +225,9 @@ final class DiscoveryServiceTest {
     }
 
     private DiscoveryClient envoy(String name) {
-        UnknownFieldSet userAgent = UnknownFieldSet.newBuilder()
-                .addField(
-                        6,
-                        UnknownFieldSet.Field.newBuilder()
-                                .addLengthDelimited(ByteString.copyFromUtf8("envoy"))
-                                .build())
-                .build();
         DiscoveryClient client = new DiscoveryClient(channel);
         client.send(DiscoveryClient.request(ResourceType.ASSIGNMENT, "", name)
-                .setNode(Node.newBuilder().setUnknownFields(userAgent))
+                .setNode(Node.newBuilder().setUserAgentName("envoy"))
                 .build());
         return client;
     }
