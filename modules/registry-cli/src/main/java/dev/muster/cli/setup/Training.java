@@ -21,18 +21,18 @@ import java.util.function.Consumer;
  * Creates load for {@code muster archive}, in which the JVM of the first node records the classes and methods that it
  * uses. Each node is the leader for a while, the first node last. Single-threaded.
  *
- * <p>JDK 25 compiles a method much later if it was not hot in training. So the load covers what runs once for each command, for each log
- * entry, for each read barrier and for each connection, and each of these often enough for the optimizing compiler.
+ * <p>JDK 25 compiles a method much later if it was not compiled in training. So the load covers what runs once for each command, for each
+ * log entry, for each read barrier and for each connection.
  */
 final class Training {
     private static final String SERVICE = "training";
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long POLL_MILLIS = 100;
-    private static final int BATCHES = 100;
+    private static final int BATCHES = 120;
     private static final int IN_FLIGHT = 64;
-    private static final int LONE_CALLS = 3_000;
-    private static final int LOCKS = 500;
-    private static final int CONNECTIONS = 150;
+    private static final int LONE_CALLS = 500;
+    private static final int LOCKS = 100;
+    private static final int CONNECTIONS = 40;
 
     private final MusterClient client;
     private final Consumer<Consumer<MusterClient>> withNewClient;
