@@ -32,6 +32,9 @@ public interface BridgeRequest {
      */
     BridgeCaller caller(Optional<String> token);
 
+    /** Whether the client has closed the connection, so that it gets no answer. */
+    boolean isAbandoned();
+
     /** Returns the first value of a parameter. */
     default Optional<String> parameter(String name) {
         return Optional.ofNullable(parameters().get(name)).map(values -> values.get(0));

@@ -109,6 +109,11 @@ final class BridgedExchange implements BridgeRequest {
     }
 
     @Override
+    public boolean isAbandoned() {
+        return exchange.isAbandoned();
+    }
+
+    @Override
     public BridgeCaller caller(Optional<String> token) {
         LocalCaller sender = exchange.caller();
         return clients.client(new LocalCaller(

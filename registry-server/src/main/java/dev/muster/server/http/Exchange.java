@@ -141,6 +141,11 @@ public final class Exchange {
         run(() -> finish(message(encoded, version, keepAlive)));
     }
 
+    /** Whether the connection is closed. */
+    boolean isAbandoned() {
+        return !channel.isActive();
+    }
+
     /** Runs the task if the client closes the connection before the end of the exchange. */
     void whenCancelled(Runnable task) {
         onCancel = task;

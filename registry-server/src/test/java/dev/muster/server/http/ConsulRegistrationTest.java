@@ -141,6 +141,22 @@ final class ConsulRegistrationTest {
     }
 
     @Test
+    void repeatedRegistrationWritesToTheLogOnlyIfItDiffersOrALeaseHasEnded() {
+        register("30s");
+        long before = logIndex();
+        register("30s");
+        assertThat(logIndex()).isEqualTo(before);
+
+        long lease = checkLease();
+        expire(lease);
+        register("30s");
+        assertThat(checkLease()).isNotEqualTo(lease);
+
+        register("20s");
+        assertThat(state().leases().get(checkLease()).ttlMillis()).isEqualTo(20_000);
+    }
+
+    @Test
     void missedTtlMakesAnInstanceDownAlsoUnderAccessControlAndTheNextPassBringsItBack() {
         port.restrictAccess();
         register("1s", TOKEN, "api-token");

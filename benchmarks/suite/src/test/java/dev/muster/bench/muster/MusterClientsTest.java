@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.bench.system.Clients;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -17,7 +18,7 @@ final class MusterClientsTest {
     void eachWriteFailsWhileTheNodeIsDown() throws IOException {
         // A socket that is bound and does not listen refuses connections.
         try (Socket down = new Socket()) {
-            down.bind(new InetSocketAddress("127.0.0.1", 0));
+            down.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             try (Clients clients =
                     new MusterClients.Factory(List.of(down.getLocalPort()), Clients.Habit.WATCHING).create(0, 1)) {
                 for (int attempt = 0; attempt < 4; attempt++) {

@@ -12,7 +12,6 @@ import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.GrantLeaseRequest;
 import dev.muster.v1.Instance;
 import dev.muster.v1.KeepAliveRequest;
-import dev.muster.v1.KeepAliveResponse;
 import dev.muster.v1.LeasesGrpc;
 import dev.muster.v1.Metadata;
 import dev.muster.v1.RegisterRequest;
@@ -100,23 +99,33 @@ final class EurekaWrites {
 
     /**
      * Renews the lease of an instance. Fails with NOT_FOUND if the client has to register again: because the instance is unknown,
-     * or because its last change has not arrived.
+     * or because its last change has not arrived. The state of this node may be too old to say that.
      */
-    CompletableFuture<KeepAliveResponse> renew(InstanceName name, long lastDirty) {
+    CompletableFuture<?> renew(InstanceName name, long lastDirty) {
         authorize(name);
-        Registered known = known(caller.state(), name);
+        return find(caller.state(), name)
+                .map(known -> renew(known, lastDirty))
+                .orElseGet(() -> CompletableFuture.completedFuture(false))
+                .thenCompose(renewed -> renewed
+                        ? CompletableFuture.completedFuture(true)
+                        : newest(name).thenCompose(known -> renew(known, lastDirty)))
+                .thenAccept(renewed -> {
+                    if (!renewed) {
+                        throw Rejection.notFound(name);
+                    }
+                });
+    }
+
+    /** Completes with whether the instance is current and its lease was renewed. */
+    private CompletableFuture<Boolean> renew(Registered known, long lastDirty) {
         long sent = known.entry().fields().lastDirty();
         if (lastDirty > (sent == 0 ? known.instance().getRegisteredAtMillis() : sent)) {
-            throw Rejection.notFound(name);
+            return CompletableFuture.completedFuture(false);
         }
         KeepAliveRequest request =
                 KeepAliveRequest.newBuilder().addLeases(known.record().lease()).build();
-        return caller.call(LeasesGrpc.getKeepAliveMethod(), request).thenApply(renewed -> {
-            if (renewed.getUnknownCount() > 0) {
-                throw Rejection.notFound(name);
-            }
-            return renewed;
-        });
+        return caller.call(LeasesGrpc.getKeepAliveMethod(), request)
+                .thenApply(renewed -> renewed.getUnknownCount() == 0);
     }
 
     /** Removes an instance. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.dns;
 
+import com.google.common.net.InetAddresses;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -76,7 +77,7 @@ final class DnsClient {
     /** Sends a query from 127.0.0.1, and returns the address from which the response comes. */
     static InetAddress sourceOfAnswer(InetAddress server, int port) throws IOException {
         byte[] query = query("muster", RecordType.SOA, 0, 0);
-        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+        try (DatagramSocket socket = new DatagramSocket(0, InetAddresses.forString("127.0.0.1"))) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.send(new java.net.DatagramPacket(query, query.length, server, port));
             java.net.DatagramPacket received = new java.net.DatagramPacket(new byte[512], 512);

@@ -62,6 +62,11 @@ final class CutOffEurekaTest {
         }
 
         @Override
+        public boolean isAbandoned() {
+            return false;
+        }
+
+        @Override
         public String body() {
             return "";
         }

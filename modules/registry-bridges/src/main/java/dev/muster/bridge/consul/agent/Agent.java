@@ -2,6 +2,7 @@
 package dev.muster.bridge.consul.agent;
 
 import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.consul.agent.AgentIndex.Query;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.access.Resource;
@@ -23,23 +24,23 @@ import java.util.concurrent.CompletableFuture;
 record Agent(String address, BridgeCaller caller, AgentIndex index) {
     /** Returns the instances. Those of the client's own principal come first, so that no other one can take the place of an id. */
     List<Registered> instances(RegistryState state) {
+        return find(state, new Query.OfAgent(address));
+    }
+
+    private List<Registered> find(RegistryState state, Query query) {
         String identity = caller.identity();
-        return index.of(state, address).stream()
+        return index.find(state, query).stream()
                 .filter(instance -> mayChange(state, identity, instance.record().service()))
                 .sorted(Comparator.comparing(instance -> !owns(state, identity, instance)))
                 .toList();
     }
 
     Optional<Registered> findService(RegistryState state, String id) {
-        return instances(state).stream()
-                .filter(instance -> instance.entry().id().equals(id))
-                .findFirst();
+        return find(state, new Query.ById(address, id)).stream().findFirst();
     }
 
     Optional<Registered> findCheck(RegistryState state, String id) {
-        return instances(state).stream()
-                .filter(instance -> instance.entry().check().id().equals(id))
-                .findFirst();
+        return find(state, new Query.ByCheck(address, id)).stream().findFirst();
     }
 
     /** Returns the instance with this id, or fails with NOT_FOUND. */
@@ -74,7 +75,7 @@ record Agent(String address, BridgeCaller caller, AgentIndex index) {
                 .allows(identity, Permission.PERMISSION_REGISTER, new Resource(service.namespace(), service.service()));
     }
 
-    private static boolean owns(RegistryState state, String identity, Registered instance) {
+    static boolean owns(RegistryState state, String identity, Registered instance) {
         Lease lease = state.leases().get(instance.record().lease());
         return lease != null && lease.belongsTo(identity);
     }

@@ -70,7 +70,7 @@ public final class AgentBridge implements HttpBridge {
     }
 
     private CompletableFuture<BridgeResponse> answer(AgentCall call, BridgeRequest request, Agent agent) {
-        AgentWrites writes = new AgentWrites(agent);
+        AgentWrites writes = new AgentWrites(agent, request::isAbandoned);
         String path = request.path();
         return switch (call) {
             case REGISTER ->

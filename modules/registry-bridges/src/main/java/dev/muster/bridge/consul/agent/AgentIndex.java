@@ -9,82 +9,114 @@ import dev.muster.core.name.ServiceName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * Finds the instances that clients of Consul have registered, because their calls name no service. Each answer follows from the
- * given state alone; the index only saves reading the instances that are the same as in the last state. Thread-safe.
+ * Finds the instances that clients of Consul have registered, because their calls name no service. The index follows the newest state
+ * that it has seen, and decodes each change once. Threads may still bring an older state. They get the instances as that state has
+ * them, without those that have been removed since. Thread-safe.
  */
 public final class AgentIndex {
-    /** The instances of a service at a revision, by their ids in this registry. */
-    private record Service(long revision, Map<String, Registered> instances) {}
+    /** What a client can ask for. */
+    sealed interface Query {
+        /** All instances of an agent. */
+        record OfAgent(String agent) implements Query {}
 
-    private static final Service ABSENT = new Service(-1, Map.of());
+        /** The instances of an agent that have this id; several only if they belong to different services. */
+        record ById(String agent, String id) implements Query {}
 
-    private final Map<ServiceName, Service> services = new HashMap<>();
-    private final Map<String, Map<InstanceName, Registered>> agents = new HashMap<>();
-    private long revision = -1;
+        /** The instances of an agent whose check has this id. */
+        record ByCheck(String agent, String id) implements Query {}
+    }
+
+    /** The registered instances of each service, by their ids in this registry. Has no empty values. */
+    private final Map<ServiceName, Map<String, Registered>> services = new HashMap<>();
+
+    private final Map<Query, Map<InstanceName, Registered>> answers = new HashMap<>();
+    private long revision;
 
     /** Returns the instances of all agents. */
     public synchronized List<Registered> all(RegistryState state) {
         update(state);
-        return agents.values().stream()
-                .flatMap(instances -> instances.values().stream())
+        return in(state, services.values().stream().flatMap(instances -> instances.values().stream()));
+    }
+
+    /** Returns the matching instances, ordered by name. */
+    synchronized List<Registered> find(RegistryState state, Query query) {
+        update(state);
+        return in(state, answers.getOrDefault(query, Map.of()).values().stream()).stream()
+                .filter(instance -> queries(instance).contains(query))
                 .toList();
     }
 
-    /** Returns the instances of one agent, ordered by name. */
-    synchronized List<Registered> of(RegistryState state, String agent) {
-        update(state);
-        return List.copyOf(agents.getOrDefault(agent, Map.of()).values());
+    private List<Registered> in(RegistryState state, Stream<Registered> newest) {
+        return (state.revision() == revision ? newest : newest.flatMap(instance -> in(state, instance).stream()))
+                .toList();
+    }
+
+    private static Optional<Registered> in(RegistryState older, Registered newest) {
+        return newest.record().modifyRevision() <= older.revision()
+                ? Optional.of(newest)
+                : Optional.ofNullable(older.catalog().instance(newest.record().key()))
+                        .flatMap(Registered::of);
     }
 
     private void update(RegistryState state) {
-        if (state.revision() == revision) {
+        if (state.revision() <= revision) {
             return;
         }
-        for (ServiceEntry service : state.catalog().services()) {
-            Service before = services.getOrDefault(service.name(), ABSENT);
-            if (before.revision() != service.revision()) {
-                Service after = read(service, before);
-                before.instances().values().forEach(this::remove);
-                after.instances().values().forEach(this::add);
-                services.put(service.name(), after);
+        for (ServiceName name : List.copyOf(services.keySet())) {
+            ServiceEntry service = state.catalog().service(name);
+            if (service == null || service.revision() > revision) {
+                removeOutdated(name, state);
             }
         }
-        if (services.size() > state.catalog().serviceCount()) {
-            services.entrySet().removeIf(known -> {
-                boolean isGone = state.catalog().service(known.getKey()) == null;
-                if (isGone) {
-                    known.getValue().instances().values().forEach(this::remove);
-                }
-                return isGone;
-            });
+        for (ServiceEntry service : state.catalog().services()) {
+            if (service.revision() > revision) {
+                service.changedSince(revision)
+                        .forEach(record -> Registered.of(record).ifPresent(this::add));
+            }
         }
         revision = state.revision();
     }
 
-    private static Service read(ServiceEntry service, Service before) {
-        // Threads can arrive with their states in another order than these were created in.
-        Service base = before.revision() < service.revision() ? before : ABSENT;
-        Map<String, Registered> instances = new HashMap<>(base.instances());
-        instances.keySet().removeIf(id -> service.instance(id) == null);
-        for (InstanceRecord record : service.changedSince(Math.max(0, base.revision()))) {
-            instances.remove(record.id());
-            Registered.of(record).ifPresent(found -> instances.put(record.id(), found));
-        }
-        return new Service(service.revision(), Map.copyOf(instances));
-    }
-
     private void add(Registered instance) {
-        agents.computeIfAbsent(instance.entry().agent(), agent -> new TreeMap<>())
-                .put(instance.record().key(), instance);
+        InstanceRecord record = instance.record();
+        services.computeIfAbsent(record.service(), name -> new HashMap<>()).put(record.id(), instance);
+        for (Query query : queries(instance)) {
+            answers.computeIfAbsent(query, first -> new TreeMap<>()).put(record.key(), instance);
+        }
     }
 
-    private void remove(Registered instance) {
-        agents.computeIfPresent(instance.entry().agent(), (agent, instances) -> {
+    private void removeOutdated(ServiceName service, RegistryState state) {
+        services.computeIfPresent(service, (name, instances) -> {
+            instances.values().removeIf(instance -> {
+                InstanceRecord current =
+                        state.catalog().instance(instance.record().key());
+                boolean isOutdated = current == null || current.modifyRevision() > revision;
+                if (isOutdated) {
+                    queries(instance).forEach(query -> removeAnswer(query, instance));
+                }
+                return isOutdated;
+            });
+            return instances.isEmpty() ? null : instances;
+        });
+    }
+
+    private void removeAnswer(Query query, Registered instance) {
+        answers.computeIfPresent(query, (same, instances) -> {
             instances.remove(instance.record().key());
             return instances.isEmpty() ? null : instances;
         });
+    }
+
+    private static List<Query> queries(Registered instance) {
+        String agent = instance.entry().agent();
+        return List.of(
+                new Query.OfAgent(agent),
+                new Query.ById(agent, instance.entry().id()),
+                new Query.ByCheck(agent, instance.entry().check().id()));
     }
 }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +36,9 @@ import java.util.function.Supplier;
  * and the next heartbeat gets a new one. So no node measures a time of its own, and checks have all guarantees of leases.
  *
  * <p>Maintenance is the status DRAINING, whoever has set it. Heartbeats and registrations leave it as it is.
+ *
+ * <p>Clients repeat a call that takes too long. So that this does not add to an overload, a call that its client has given up gets no
+ * lease, and a registration that changes nothing only renews the leases.
  */
 final class AgentWrites {
     /** From this level on, each leader marks instances as down. */
@@ -47,9 +51,11 @@ final class AgentWrites {
 
     private final Agent agent;
     private final BridgeCaller caller;
+    private final BooleanSupplier isAbandoned;
 
-    AgentWrites(Agent agent) {
+    AgentWrites(Agent agent, BooleanSupplier isAbandoned) {
         this.agent = agent;
+        this.isAbandoned = isAbandoned;
         this.caller = agent.caller();
     }
 
@@ -71,8 +77,21 @@ final class AgentWrites {
                 return register(
                         posted, check == CheckStatus.CRITICAL ? Status.STATUS_STARTING : Status.STATUS_UP, check);
             }
-            return replace(before.get(), posted, before.get().checkStatus(state));
+            Registered current = before.get();
+            boolean isSame = posted.equalsRegistered(current, state) && Agent.owns(state, caller.identity(), current);
+            return (isSame ? renew(current) : CompletableFuture.completedFuture(false))
+                    .thenCompose(renewed -> renewed ? done() : replace(current, posted, current.checkStatus(state)));
         });
+    }
+
+    /** Completes with whether both leases of the instance still exist. */
+    private CompletableFuture<Boolean> renew(Registered instance) {
+        KeepAliveRequest leases = KeepAliveRequest.newBuilder()
+                .addLeases(instance.entry().check().lease())
+                .addLeases(instance.record().lease())
+                .build();
+        return caller.call(LeasesGrpc.getKeepAliveMethod(), leases)
+                .thenApply(renewed -> renewed.getUnknownCount() == 0);
     }
 
     private static void checkLevel(RegistryState state) {
@@ -103,25 +122,26 @@ final class AgentWrites {
     }
 
     private CompletableFuture<Void> register(PostedService posted, Status status, CheckStatus check) {
-        return grant(posted.removalMillis())
-                .thenCompose(lease -> grant(posted.entry().check().ttlMillis())
-                        .thenCompose(checkLease -> caller.call(
-                                RegistryGrpc.getRegisterMethod(),
-                                RegisterRequest.newBuilder()
-                                        .setInstance(posted.with(
-                                                status, posted.entry().with(checkLease, check)))
-                                        .setLease(lease)
-                                        .build()))
-                        .whenComplete((registered, failure) -> {
-                            // A client that keeps trying would otherwise collect leases for an hour.
-                            if (failure != null
-                                    && reason(failure)
-                                            .filter(REFUSALS::contains)
-                                            .isPresent()) {
-                                revoke(lease);
-                            }
-                        })
-                        .thenAccept(registered -> {}));
+        // The long lease comes last, so that it does not remain if the short one is not granted.
+        return grant(posted.entry().check().ttlMillis())
+                .thenCompose(checkLease -> grant(posted.removalMillis())
+                        .thenCompose(lease -> caller.call(
+                                        RegistryGrpc.getRegisterMethod(),
+                                        RegisterRequest.newBuilder()
+                                                .setInstance(posted.with(
+                                                        status, posted.entry().with(checkLease, check)))
+                                                .setLease(lease)
+                                                .build())
+                                .whenComplete((registered, failure) -> {
+                                    // A client that keeps trying would otherwise collect leases for an hour.
+                                    if (failure != null
+                                            && reason(failure)
+                                                    .filter(REFUSALS::contains)
+                                                    .isPresent()) {
+                                        revoke(lease);
+                                    }
+                                })))
+                .thenAccept(registered -> {});
     }
 
     /** Removes an instance. */
@@ -212,6 +232,9 @@ final class AgentWrites {
     }
 
     private CompletableFuture<Long> grant(int ttlMillis) {
+        if (isAbandoned.getAsBoolean()) {
+            throw Rejection.of(Reason.REASON_UNAVAILABLE, "the client has closed its connection");
+        }
         return caller.call(
                         LeasesGrpc.getGrantMethod(),
                         GrantLeaseRequest.newBuilder().setTtlMillis(ttlMillis).build())

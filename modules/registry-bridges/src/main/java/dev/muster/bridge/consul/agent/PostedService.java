@@ -6,7 +6,9 @@ import dev.muster.bridge.ConsulTags;
 import dev.muster.bridge.Instances;
 import dev.muster.bridge.consul.ConsulEntry;
 import dev.muster.core.Limits;
+import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
+import dev.muster.core.lease.Lease;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.Endpoint;
@@ -57,6 +59,20 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
                 .setStatus(status)
                 .putMetadata(ConsulEntry.METADATA_NAME, stored.toMetadata())
                 .build();
+    }
+
+    /** Returns whether registering this would change nothing but the leases of the instance. */
+    boolean equalsRegistered(Registered current, RegistryState state) {
+        ConsulEntry.Check check = current.entry().check();
+        Instance stored = current.record().toInstance();
+        Instance posted = with(stored.getStatus(), entry.with(check.lease(), check.reported()));
+        Lease removal = state.leases().get(current.record().lease());
+        return removal != null
+                && removal.ttlMillis() == removalMillis
+                && posted.getKey().equals(stored.getKey())
+                && posted.getEndpointsList().equals(stored.getEndpointsList())
+                && posted.getWeight() == stored.getWeight()
+                && posted.getMetadataMap().equals(stored.getMetadataMap());
     }
 
     private static void refuseServiceMesh(Fields posted) {

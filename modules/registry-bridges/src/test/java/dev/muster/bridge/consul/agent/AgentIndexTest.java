@@ -3,6 +3,7 @@ package dev.muster.bridge.consul.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.bridge.consul.agent.AgentIndex.Query;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
@@ -18,19 +19,34 @@ final class AgentIndexTest {
     private static final int STEPS = 100;
 
     @Test
-    void answerDependsOnlyOnTheGivenState() {
+    void answerHasTheInstancesOfTheGivenStateThatStillExist() {
         Random random = new Random(1);
         List<RegistryState> states = new ArrayList<>(List.of(RegistryState.empty()));
         AgentIndex index = new AgentIndex();
+        RegistryState newest = states.get(0);
         for (int step = 1; step <= STEPS; step++) {
             states.add(next(states.get(step - 1), random));
             RegistryState state = states.get(random.nextInt(4) == 0 ? random.nextInt(step) : step);
 
-            assertThat(index.all(state)).containsExactlyInAnyOrderElementsOf(scan(state));
-            assertThat(index.of(state, "10.0.0.1"))
-                    .isEqualTo(scan(state).stream()
-                            .filter(instance -> instance.entry().agent().equals("10.0.0.1"))
-                            .toList());
+            newest = state.revision() > newest.revision() ? state : newest;
+            List<InstanceName> existing = scan(newest).stream()
+                    .map(instance -> instance.record().key())
+                    .toList();
+            List<Registered> expected = scan(state).stream()
+                    .filter(instance -> existing.contains(instance.record().key()))
+                    .toList();
+            List<Registered> ofAgent = expected.stream()
+                    .filter(instance -> instance.entry().agent().equals("10.0.0.1"))
+                    .toList();
+            List<Registered> withId = ofAgent.stream()
+                    .filter(instance -> instance.entry().id().equals("s1"))
+                    .toList();
+
+            assertThat(index.all(state)).containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(index.find(state, new Query.OfAgent("10.0.0.1"))).isEqualTo(ofAgent);
+            assertThat(index.find(state, new Query.ById("10.0.0.1", "s1"))).isEqualTo(withId);
+            assertThat(index.find(state, new Query.ByCheck("10.0.0.1", "service:s1")))
+                    .isEqualTo(withId);
         }
     }
 

@@ -4,17 +4,10 @@ package dev.muster.bridge.consul.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.Message;
-import dev.muster.bridge.BridgeCaller;
-import dev.muster.bridge.Contact;
+import dev.muster.bridge.RecordingNode;
 import dev.muster.bridge.States;
-import dev.muster.bridge.View;
 import dev.muster.bridge.consul.CheckStatus;
-import dev.muster.core.RegistryState;
-import dev.muster.core.Rejection;
-import dev.muster.status.ErrorStatus;
 import dev.muster.v1.GrantLeaseRequest;
-import dev.muster.v1.GrantLeaseResponse;
 import dev.muster.v1.Instance;
 import dev.muster.v1.KeepAliveRequest;
 import dev.muster.v1.Reason;
@@ -22,12 +15,7 @@ import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RevokeLeaseRequest;
 import dev.muster.v1.Status;
 import dev.muster.v1.UpdateRequest;
-import io.grpc.MethodDescriptor;
-import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -35,11 +23,11 @@ import org.junit.jupiter.api.Test;
 final class AgentWritesTest {
     private static final long LEASE = 7;
     private static final long CHECK_LEASE = 8;
-    private static final long GRANTED = 9;
     private static final String CHECK = "service:orders";
 
-    private final Node node = new Node();
-    private final AgentWrites writes = new AgentWrites(new Agent("10.0.0.5", node, new AgentIndex()));
+    private final RecordingNode node = new RecordingNode();
+    private boolean abandoned;
+    private final AgentWrites writes = new AgentWrites(new Agent("10.0.0.5", node, new AgentIndex()), () -> abandoned);
 
     @Test
     void criticalHeartbeatPostponesTheRemovalOnlyIfTheClientHasAskedForNone() {
@@ -114,7 +102,18 @@ final class AgentWritesTest {
 
         assertThat(node.sent(RevokeLeaseRequest.class))
                 .map(RevokeLeaseRequest::getLease)
-                .containsExactly(GRANTED);
+                .containsExactly(RecordingNode.GRANTED);
+    }
+
+    @Test
+    void registrationThatItsClientHasGivenUpWritesNothing() {
+        node.leader = node.leader.toBuilder().featureLevel(4).build();
+        abandoned = true;
+
+        assertThat(writes.register(posted(""))).isCompletedExceptionally();
+
+        assertThat(node.sent(GrantLeaseRequest.class)).isEmpty();
+        assertThat(node.sent(RegisterRequest.class)).isEmpty();
     }
 
     @Test
@@ -144,70 +143,5 @@ final class AgentWritesTest {
         return States.instance("web", "orders@10.0.0.5", "10.0.0.6", 80)
                 .putMetadata("muster.consul", "{\"agent\":\"10.0.0.5\",\"id\":\"orders\"}")
                 .build();
-    }
-
-    /** A node that records its calls. It catches up with the leader when it is asked to. */
-    private static final class Node implements BridgeCaller {
-        final Map<Class<?>, Reason> failures = new HashMap<>();
-        RegistryState local = States.of(List.of());
-        RegistryState leader = local;
-        private final List<Message> requests = new ArrayList<>();
-
-        <T> List<T> sent(Class<T> type) {
-            return requests.stream().filter(type::isInstance).map(type::cast).toList();
-        }
-
-        @Override
-        public <Q extends Message, R extends Message> CompletableFuture<R> call(
-                MethodDescriptor<Q, R> method, Q request) {
-            requests.add(request);
-            Reason reason = failures.get(request.getClass());
-            if (reason != null) {
-                return CompletableFuture.failedFuture(
-                        ErrorStatus.of(Rejection.of(reason, reason.name()).error()));
-            }
-            InputStream response = request instanceof GrantLeaseRequest
-                    ? GrantLeaseResponse.newBuilder()
-                            .setLease(GRANTED)
-                            .build()
-                            .toByteString()
-                            .newInput()
-                    : InputStream.nullInputStream();
-            return CompletableFuture.completedFuture(method.parseResponse(response));
-        }
-
-        @Override
-        public CompletableFuture<RegistryState> stateAt(long revision) {
-            local = leader;
-            return CompletableFuture.completedFuture(local);
-        }
-
-        @Override
-        public RegistryState state() {
-            return local;
-        }
-
-        @Override
-        public String identity() {
-            return "";
-        }
-
-        @Override
-        public void authorize(Message request) {}
-
-        @Override
-        public View view() {
-            return currentView();
-        }
-
-        @Override
-        public View currentView() {
-            throw new UnsupportedOperationException("a client needs no permission to read");
-        }
-
-        @Override
-        public Contact contact() {
-            return Contact.CURRENT;
-        }
     }
 }
