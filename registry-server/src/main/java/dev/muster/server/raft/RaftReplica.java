@@ -260,7 +260,11 @@ public final class RaftReplica implements Replica {
             tasks.repeat(CHECK_INTERVAL_MILLIS, "the check of the leadership and the durable mark", this::check);
             tasks.repeat(STORAGE_INTERVAL_MILLIS, "the sync of the durable mark", durableMark::sync);
             tasks.repeat(STORAGE_INTERVAL_MILLIS, "the snapshot scheduler", snapshotScheduler::takeIfDue);
-            tasks.repeat(GROUP_CHECK_INTERVAL_MILLIS, "the check of the Raft group", watchdog::checkGroupIsOpen);
+            String removal = "the cluster has removed node " + node() + "; " + folder.readmissionInstructions();
+            tasks.repeat(
+                    GROUP_CHECK_INTERVAL_MILLIS,
+                    "the check of the Raft group",
+                    () -> watchdog.checkGroupIsOpen(removal));
             tasks.repeat(CLOCK_INTERVAL_MILLIS, "the clock", this::advanceClock);
             tasks.repeat(PING_INTERVAL_MILLIS, "the pings of the other members", pings::run);
         } catch (IOException | RuntimeException e) {

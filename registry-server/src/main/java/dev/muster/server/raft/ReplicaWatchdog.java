@@ -81,17 +81,21 @@ final class ReplicaWatchdog {
     /**
      * Ends the process if the Raft group has closed although this replica is open. Waits for the second check: Ratis
      * reports the reason immediately after it has closed the group, and that report ends the process with a better
-     * message.
+     * message. Ratis also closes the group of a leader that has removed itself from the members.
+     *
+     * @param removal the message for the operator in that case
      */
-    void checkGroupIsOpen() {
+    void checkGroupIsOpen(String removal) {
         boolean wasClosed = groupClosed;
         LifeCycle.State state = division.getInfo().getLifeCycleState();
         groupClosed = state == LifeCycle.State.CLOSED;
         if (wasClosed && !tasks.isClosed()) {
-            fatal.end(
-                    Fatal.Cause.DEFECT,
-                    "the Raft group closed without a request",
-                    new IllegalStateException("division is " + state));
+            RuntimeException closed = new IllegalStateException("division is " + state);
+            if (division.getRaftConf().getPeer(division.getId()) == null) {
+                fatal.end(Fatal.Cause.REPLACED, removal, closed);
+            } else {
+                fatal.end(Fatal.Cause.DEFECT, "the Raft group closed without a request", closed);
+            }
         }
     }
 }

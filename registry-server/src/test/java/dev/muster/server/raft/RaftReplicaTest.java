@@ -46,6 +46,23 @@ final class RaftReplicaTest {
         }
     }
 
+    @Tag("long")
+    @Test
+    void leaderThatRemovesItselfEndsAsARemovedNode() throws Exception {
+        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.options())) {
+            RaftReplica leader = group.replica(group.awaitLeader());
+            var members = leader.members();
+            get(leader.changeMembers(
+                    members,
+                    members.stream()
+                            .filter(peer -> !peer.node().equals(leader.node()))
+                            .toList()));
+
+            await().until(() -> !group.fatals.isEmpty());
+            assertThat(group.fatals.get(0)).startsWith("REPLACED the cluster has removed node " + leader.node());
+        }
+    }
+
     @Test
     void barrierIsConfirmedByTheOthersAndFailsWithoutThem() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, RaftGroupFixture.shortTimeouts())) {
