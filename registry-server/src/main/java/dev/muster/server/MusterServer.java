@@ -311,7 +311,10 @@ public final class MusterServer implements AutoCloseable {
 
     private StandbySite standbySite(Identity identity) {
         return new StandbySite(
-                identity, config.standby().stream().map(HostPort::toString).toList(), calls, calls::statusUnlessSilent);
+                identity,
+                config.standby().stream().map(HostPort::toString).toList(),
+                calls::identifyPatiently,
+                calls::statusUnlessSilent);
     }
 
     private RaftOptions raftOptions() {

@@ -61,8 +61,17 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
 
     @Override
     public CompletableFuture<IdentifyResponse> identify(String address, IdentifyRequest request) {
+        return identify(address, request, IDENTIFY_TIMEOUT);
+    }
+
+    /** Like {@link #identify}, but waits as long as for a status: for a node that is far away or busy, and is asked rarely. */
+    public CompletableFuture<IdentifyResponse> identifyPatiently(String address, IdentifyRequest request) {
+        return identify(address, request, STATUS_TIMEOUT);
+    }
+
+    private CompletableFuture<IdentifyResponse> identify(String address, IdentifyRequest request, Duration timeout) {
         return call(answer -> PeersGrpc.newStub(channel(address))
-                .withDeadline(connector.deadlineAfter(IDENTIFY_TIMEOUT))
+                .withDeadline(connector.deadlineAfter(timeout))
                 .identify(request, answer));
     }
 

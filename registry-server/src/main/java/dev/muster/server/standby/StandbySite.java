@@ -4,7 +4,6 @@ package dev.muster.server.standby;
 import dev.muster.core.EpochPosition;
 import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.internal.v1.IdentifyResponse;
-import dev.muster.server.founding.PeerDiscovery;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.storage.Identity;
 import dev.muster.v1.StatusResponse;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -42,7 +42,7 @@ public final class StandbySite {
 
     private final Identity self;
     private final List<String> addresses;
-    private final PeerDiscovery discovery;
+    private final BiFunction<String, IdentifyRequest, CompletableFuture<IdentifyResponse>> identify;
     private final Function<String, CompletableFuture<Optional<StatusResponse>>> status;
 
     /**
@@ -50,16 +50,17 @@ public final class StandbySite {
      *
      * @param self the identity of this node, which has to belong to a cluster
      * @param addresses the client ports of the standby site, each {@code host:port}
+     * @param identify asks the node at host:port for its cluster
      * @param status requests the status of the node at host:port; empty if the address is silent
      */
     public StandbySite(
             Identity self,
             List<String> addresses,
-            PeerDiscovery discovery,
+            BiFunction<String, IdentifyRequest, CompletableFuture<IdentifyResponse>> identify,
             Function<String, CompletableFuture<Optional<StatusResponse>>> status) {
         this.self = self;
         this.addresses = List.copyOf(addresses);
-        this.discovery = discovery;
+        this.identify = identify;
         this.status = status;
     }
 
@@ -94,8 +95,7 @@ public final class StandbySite {
         return status.apply(address)
                 .thenCompose(found -> found.filter(
                                 answer -> !answer.getClusterId().equals(self.clusterId()))
-                        .map(answer -> discovery
-                                .identify(address, request)
+                        .map(answer -> identify.apply(address, request)
                                 .thenApply(identity -> judge(address, answer, identity)))
                         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
     }
@@ -125,6 +125,6 @@ public final class StandbySite {
         return new Doubt(
                 address,
                 "the question failed (" + Statuses.error(failure).getMessage()
-                        + "); check the address, and that both sites have certificates of one authority");
+                        + "); check the address, that the node is not overloaded, and that both sites have certificates of one authority");
     }
 }

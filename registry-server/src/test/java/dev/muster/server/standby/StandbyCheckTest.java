@@ -253,7 +253,8 @@ final class StandbyCheckTest {
             folder = DataFolder.open(root.resolve(name), name, "orders", new Random(1));
             folder.updateIdentity("first", Phase.MEMBER, List.of());
             succession = new Succession(folder, this);
-            StandbySite site = new StandbySite(folder.identity(), List.of("b1:7440"), this, address -> status());
+            StandbySite site =
+                    new StandbySite(folder.identity(), List.of("b1:7440"), this::identify, address -> status());
             check = new StandbyCheck(folder, MEMBERS, site, succession, loop, log::add);
             running.put(name, this);
             var unused = check.beforeStart().thenAccept(refusal -> refusal.ifPresentOrElse(this::end, this::serve));

@@ -82,7 +82,7 @@ final class StandbySiteTest {
                 throw new UnsupportedOperationException();
             }
         };
-        return new StandbySite(SELF, List.copyOf(status.keySet()), discovery, status::get)
+        return new StandbySite(SELF, List.copyOf(status.keySet()), discovery::identify, status::get)
                 .ask(Duration.ofMillis(100))
                 .join();
     }
