@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 
 /**
  * Puts a backup into the empty data folder of a new node. When the node starts for the first time, it founds a new
@@ -35,7 +36,18 @@ public final class Restore {
     private static void createEmptyFolder(Path data) throws IOException {
         try (var entries = Files.isDirectory(data) ? Files.list(data) : java.util.stream.Stream.<Path>empty()) {
             // The root of a new disk has this folder.
-            if (entries.anyMatch(entry -> !entry.endsWith("lost+found"))) {
+            List<Path> found = entries.filter(entry -> !entry.endsWith("lost+found"))
+                    .limit(2)
+                    .toList();
+            // A restore may have been interrupted after it has written its file, which appears only when it is
+            // complete.
+            if (found.equals(List.of(data.resolve(FILE_NAME)))) {
+                throw new BackupException(
+                        data,
+                        "not empty (expected: an empty or absent folder); an earlier restore into it is complete: start the"
+                                + " node, or delete " + FILE_NAME + " there to restore another backup");
+            }
+            if (!found.isEmpty()) {
                 throw new BackupException(
                         data,
                         "not empty (expected: an empty or absent folder); a backup is restored into a new cluster and"

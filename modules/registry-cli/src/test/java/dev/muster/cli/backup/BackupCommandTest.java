@@ -190,7 +190,7 @@ final class BackupCommandTest {
         assertThat(restored.data()).startsWith("put into " + data + ": " + file + ", revision 1 ");
         assertThat(restored.talk()).contains("the same for each other node");
         assertThat(again.exitCode()).isEqualTo(ExitCode.BACKUP.number());
-        assertThat(again.talk()).contains(data + ": not empty");
+        assertThat(again.talk()).contains(data + ": not empty", "an earlier restore into it is complete");
     }
 
     @Test
