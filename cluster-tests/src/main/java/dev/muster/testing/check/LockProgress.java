@@ -151,7 +151,10 @@ public final class LockProgress {
         });
     }
 
-    /** Each new leader may add the time of its election, and what its predecessor had not stored. */
+    /**
+     * Each new leader may add the time of its election, and what its predecessor had not stored. A call whose time passes before the
+     * registry answers succeeds, too, but the lock is then an ordinary one, for {@link #staysListed}.
+     */
     private Stream<Violation> isKeptForTooLong(Tenure tenure) {
         Optional<Listing> grant =
                 tenure.grant(listings).filter(listing -> !listing.contender().isEmpty());
@@ -162,6 +165,7 @@ public final class LockProgress {
                                 && call.lock().equals(tenure.lock())
                                 && call.client().equals(tenure.client())
                                 && tenure.from() <= call.span().from()
+                                && call.span().until() <= tenure.ended()
                                 && call.span().until() < end(listing))
                         .reduce((earlier, later) -> later)
                         .stream()

@@ -153,6 +153,21 @@ final class LockProgressTest {
                 .isEmpty();
     }
 
+    @Test
+    void keepThatEndsAfterItsHolderMayNeverHaveReachedTheRegistry() {
+        List<LockCall> keep = List.of(call(Purpose.KEEP, 0, 2, Result.DONE));
+        List<Tenure> over = List.of(new Tenure("a", "jobs", 1, 0, at(1), at(1), End.LEFT, Duration.ofSeconds(20)));
+        Conditions newLeader =
+                new Conditions(CALM.working(), CALM.healthy(), Set.of(), List.of(), List.of(at(15)), List.of());
+
+        assertThat(LockProgress.check(keep, over, List.of(granted("a", 1, 0, 35)), newLeader))
+                .isEmpty();
+        assertOne(
+                LockProgress.check(keep, over, List.of(granted("a", 1, 0, 50)), newLeader),
+                Guarantee.PROGRESS,
+                "without a holder");
+    }
+
     private static LockCall call(Purpose purpose, int from, int until, Result result) {
         return new LockCall("a", "jobs", purpose, span(from, until), result);
     }
