@@ -42,6 +42,7 @@
     <module>modules/registry-config</module>
     <module>modules/registry-files</module>
     <module>modules/registry-keeper</module>
+    <module>modules/registry-sync</module>
     <module>modules/registry-tls</module>
     <module>modules/test-support</module>
 
@@ -251,6 +252,11 @@
       <dependency>
         <groupId>dev.muster</groupId>
         <artifactId>registry-keeper</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>registry-sync</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
+      <artifactId>registry-sync</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.muster</groupId>
       <artifactId>registry-tls</artifactId>
     </dependency>
     <dependency>
