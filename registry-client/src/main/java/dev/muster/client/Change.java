@@ -17,6 +17,16 @@ public sealed interface Change {
         return new Register(instance, 0);
     }
 
+    /**
+     * Registers an instance only if none with the same key is registered. Otherwise the registry refuses the change with {@link
+     * MusterException.Reason#CONFLICT}. Needs feature level 3.
+     *
+     * @throws IllegalArgumentException if the weight is 0
+     */
+    static Register registerIfAbsent(ServiceInstance instance) {
+        return new Register(instance, 0, true);
+    }
+
     /** Deregisters an instance, whichever incarnation is registered. */
     static Deregister deregister(InstanceKey key) {
         return new Deregister(key, 0);
@@ -33,8 +43,14 @@ public sealed interface Change {
      * @param instance the instance
      * @param supersedes the last incarnation of the instance that the caller held; 0 for a new process. The registry
      *     refuses the change with {@link MusterException.Reason#FENCED} if it knows a newer incarnation
+     * @param absent whether the key has to be free, see {@link Change#registerIfAbsent}; {@code supersedes} must be 0 then
      */
-    record Register(ServiceInstance instance, long supersedes) implements Change {
+    record Register(ServiceInstance instance, long supersedes, boolean absent) implements Change {
+        /** Registers an instance whether or not its key is free. */
+        public Register(ServiceInstance instance, long supersedes) {
+            this(instance, supersedes, false);
+        }
+
         /** Rejects a weight of 0, which the registry would replace by the default weight. */
         public Register {
             Objects.requireNonNull(instance, "instance");

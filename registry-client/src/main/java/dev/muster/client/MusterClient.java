@@ -232,6 +232,15 @@ public interface MusterClient extends AutoCloseable {
     CompletableFuture<WriteResult> writeDirectAsync(Change change);
 
     /**
+     * Executes 1 to 128 changes of at most 64 KiB outside the session, under one revision: either all or none. Each change must
+     * concern a different instance. Otherwise like {@link #writeDirect(Change)}.
+     */
+    WriteResult writeAllDirect(List<Change> changes);
+
+    /** Asynchronous form of {@link #writeAllDirect(List)}. */
+    CompletableFuture<WriteResult> writeAllDirectAsync(List<Change> changes);
+
+    /**
      * Returns a keyspace, a sequence of numbers that are unique across all processes. Returns immediately, and returns
      * the same object for the same name until that is closed. The keyspace must exist: create it once with
      * {@link Keyspaces#create}.

@@ -342,6 +342,20 @@ public final class GrpcClient implements MusterClient {
         }
     }
 
+    @Override
+    public WriteResult writeAllDirect(List<Change> changes) {
+        return blocking.await(writeAllDirectAsync(changes));
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> writeAllDirectAsync(List<Change> changes) {
+        Objects.requireNonNull(changes, "changes");
+        checkOpen();
+        return Futures.forCaller(
+                calls.write(RegistryGrpc.getBatchMethod(), MessageMapper.batch(changes, options.namespace())),
+                MessageMapper::batchResult);
+    }
+
     // ---- reads ----------------------------------------------------------------------------------------------------
 
     @Override

@@ -16,6 +16,7 @@ import dev.muster.encoded.v1.EncodedLookupResponse;
 import dev.muster.encoded.v1.EncodedLookupResult;
 import dev.muster.encoded.v1.EncodedReply;
 import dev.muster.v1.BatchRequest;
+import dev.muster.v1.BatchResponse;
 import dev.muster.v1.Consistency;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.Header;
@@ -54,6 +55,10 @@ public final class MessageMapper {
     }
 
     public static Request.Builder request(List<Change> changes, String defaultNamespace) {
+        return Request.newBuilder().setBatch(batch(changes, defaultNamespace));
+    }
+
+    public static BatchRequest batch(List<Change> changes, String defaultNamespace) {
         BatchRequest.Builder batch = BatchRequest.newBuilder();
         for (Change change : changes) {
             dev.muster.v1.Change.Builder one = batch.addChangesBuilder();
@@ -65,14 +70,18 @@ public final class MessageMapper {
                 one.setUpdate(update((Change.Update) change, defaultNamespace));
             }
         }
-        return Request.newBuilder().setBatch(batch);
+        return batch.build();
     }
 
     public static RegisterRequest register(Change.Register register, String defaultNamespace) {
-        return RegisterRequest.newBuilder()
+        RegisterRequest.Builder request = RegisterRequest.newBuilder()
                 .setInstance(InstanceMapper.instance(register.instance(), defaultNamespace))
-                .setSupersedes(register.supersedes())
-                .build();
+                .setSupersedes(register.supersedes());
+        // Clusters below feature level 3 refuse the field, whatever its value.
+        if (register.absent()) {
+            request.setAbsent(true);
+        }
+        return request.build();
     }
 
     public static DeregisterRequest deregister(Change.Deregister deregister, String defaultNamespace) {
@@ -131,10 +140,7 @@ public final class MessageMapper {
                         result.getRegister().getHeader(), result.getRegister().getIncarnation());
             case DEREGISTER -> changeResult(result.getDeregister().getHeader(), 0);
             case UPDATE -> changeResult(result.getUpdate().getHeader(), 0);
-            case BATCH ->
-                new WriteResult(
-                        position(result.getBatch().getHeader()),
-                        result.getBatch().getIncarnationsList());
+            case BATCH -> batchResult(result.getBatch());
             case ERROR,
                     GRANT_LEASE,
                     REVOKE_LEASE,
@@ -151,6 +157,10 @@ public final class MessageMapper {
                 throw new IllegalArgumentException(
                         "result: " + result.getResultCase() + " (expected: that of a change)");
         };
+    }
+
+    public static WriteResult batchResult(BatchResponse response) {
+        return new WriteResult(position(response.getHeader()), response.getIncarnationsList());
     }
 
     /** Returns the result of one change; {@code incarnation} is 0 for a change that registers nothing. */
