@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.config.check;
+
+import dev.muster.config.Values;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The health check of an instance without a lease, which checkers run. Only {@link #of} and {@link #parse} validate. Immutable.
+ *
+ * @param kind what the probe does
+ * @param endpoint the name of an endpoint of the instance
+ * @param path the target of an HTTP request
+ * @param service the name for the health service of gRPC; empty for the whole server
+ * @param verify whether the certificate of a target with TLS has to be valid
+ * @param every the time from the start of one probe to that of the next
+ * @param timeout how long a target may take
+ * @param failures how many probes have to fail among the last {@code window} ones
+ * @param window see {@code failures}
+ * @param passes how many probes in a row have to pass before an instance that is down returns
+ * @param group the checkers that run it
+ * @param removeAfter how long the instance may be down before a checker removes it; empty for ever
+ */
+public record Check(
+        Kind kind,
+        String endpoint,
+        String path,
+        String service,
+        boolean verify,
+        Duration every,
+        Duration timeout,
+        int failures,
+        int window,
+        int passes,
+        String group,
+        Optional<Duration> removeAfter) {
+    /** The entry of the metadata that has the check as JSON. */
+    public static final String METADATA_KEY = "muster.check";
+
+    /** All keys of a declaration. */
+    public static final List<String> KEYS = List.of(
+            "tcp", "http", "grpc", "path", "service", "verify", "every", "timeout", "failures", "passes", "group", "remove-after");
+
+    public static final Duration MIN_EVERY = Duration.ofSeconds(1);
+    public static final Duration MAX_EVERY = Duration.ofDays(1);
+    public static final Duration MIN_TIMEOUT = Duration.ofMillis(100);
+    public static final Duration MAX_TIMEOUT = Duration.ofSeconds(10);
+    public static final Duration MAX_REMOVE_AFTER = Duration.ofDays(365);
+    /** The highest number in {@code failures} and {@code passes}. */
+    public static final int MAX_PROBES = 32;
+
+    static final Map<String, String> DEFAULTS = Map.of(
+            "path", "/",
+            "service", "",
+            "verify", "true",
+            "every", "10s",
+            "timeout", "2s",
+            "failures", "2 of 3",
+            "passes", "2",
+            "group", Checkers.DEFAULT_GROUP);
+
+    /** What a probe does. */
+    public enum Kind {
+        /** Opens a connection. */
+        TCP,
+        /** Sends GET, and expects 2xx. */
+        HTTP,
+        /** Calls the standard health service, and expects SERVING. */
+        GRPC;
+
+        /** Returns the key of a declaration that names the endpoint. */
+        public String key() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * Reads a declaration with some of the {@link #KEYS}.
+     *
+     * @throws InvalidCheckException at the first faulty key
+     */
+    public static Check of(Map<String, String> fields) {
+        return new CheckReader(fields).read();
+    }
+
+    /**
+     * Reads the entry of the metadata.
+     *
+     * @throws InvalidCheckException if it is faulty
+     */
+    public static Check parse(String json) {
+        return of(FlatJson.read(json)
+                .orElseThrow(() -> new InvalidCheckException("", json, "a JSON object such as {\"tcp\":\"sql\"}, with each key once")));
+    }
+
+    /** Returns the group that is responsible for this entry of the metadata, even if the entry is faulty. */
+    public static String groupOf(String json) {
+        return FlatJson.read(json).map(fields -> fields.get("group")).filter(Checkers::isGroup).orElse(Checkers.DEFAULT_GROUP);
+    }
+
+    /**
+     * Returns this check if its endpoint is among those of the instance.
+     *
+     * @throws InvalidCheckException if it is not
+     */
+    public Check requireEndpoint(Collection<String> names) {
+        if (!names.contains(endpoint)) {
+            throw new InvalidCheckException(kind.key(), endpoint, "the name of an endpoint of the instance: " + String.join(", ", names));
+        }
+        return this;
+    }
+
+    /** Whether probes use TLS if the endpoint has this protocol. */
+    public boolean usesTls(String protocol) {
+        return kind != Kind.TCP && (protocol.equals("https") || protocol.equals("grpcs"));
+    }
+
+    /** Returns the declaration without its defaults, in the order of the {@link #KEYS}. */
+    public Map<String, String> fields() {
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put(kind.key(), endpoint);
+        fields.put("path", path);
+        fields.put("service", service);
+        fields.put("verify", String.valueOf(verify));
+        fields.put("every", Values.text(every));
+        fields.put("timeout", Values.text(timeout));
+        fields.put("failures", failures + " of " + window);
+        fields.put("passes", String.valueOf(passes));
+        fields.put("group", group);
+        removeAfter.ifPresent(time -> fields.put("remove-after", Values.text(time)));
+        DEFAULTS.forEach(fields::remove);
+        return fields;
+    }
+
+    /** Returns the entry of the metadata. Equal checks have equal texts. */
+    public String toJson() {
+        return FlatJson.write(fields());
+    }
+}

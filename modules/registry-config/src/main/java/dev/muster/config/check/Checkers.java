@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.config.check;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** How checkers are listed: as instances of {@code muster/checker.GROUP}. Only those that are up run checks. Stateless. */
+public final class Checkers {
+    public static final String NAMESPACE = "muster";
+    public static final String DEFAULT_GROUP = "default";
+
+    /** The entry of a checker's metadata with its {@link ServicePatterns}; absent for all services. */
+    public static final String SERVICES = "services";
+    /** The entry with the networks and ports that it may probe. For people; it may be shortened. */
+    public static final String ALLOW = "allow";
+    /** The entry with the name of its host. */
+    public static final String HOST = "host";
+
+    /** What {@link #isGroup} expects. */
+    public static final String GROUP_RULE = "1 to 63 of a-z, 0-9, '_' and '-', with a letter or digit at both ends";
+
+    static final Pattern GROUP = Pattern.compile("[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?");
+
+    private static final String PREFIX = "checker.";
+
+    private Checkers() {}
+
+    /** Whether a group can have this name. */
+    public static boolean isGroup(String name) {
+        return GROUP.matcher(name).matches();
+    }
+
+    /** Returns the service of a group. */
+    public static String service(String group) {
+        return PREFIX + group;
+    }
+
+    /** Returns the group whose checkers a service lists; nothing for other services. */
+    public static Optional<String> group(String namespace, String service) {
+        return namespace.equals(NAMESPACE) && service.startsWith(PREFIX)
+                ? Optional.of(service.substring(PREFIX.length()))
+                : Optional.empty();
+    }
+
+    /** Returns the services whose checks the checker with this metadata runs. */
+    public static ServicePatterns services(Map<String, String> metadata) {
+        String patterns = metadata.getOrDefault(SERVICES, "");
+        return patterns.isEmpty() ? ServicePatterns.ALL : new ServicePatterns(List.of(patterns.split(",", -1)));
+    }
+}
