@@ -235,10 +235,14 @@ public interface MusterClient extends AutoCloseable {
      * Executes 1 to 128 changes of at most 64 KiB outside the session, under one revision: either all or none. Each change must
      * concern a different instance. Otherwise like {@link #writeDirect(Change)}.
      */
-    WriteResult writeAllDirect(List<Change> changes);
+    default WriteResult writeAllDirect(List<Change> changes) {
+        throw new UnsupportedOperationException("this implementation of MusterClient has no direct batches");
+    }
 
     /** Asynchronous form of {@link #writeAllDirect(List)}. */
-    CompletableFuture<WriteResult> writeAllDirectAsync(List<Change> changes);
+    default CompletableFuture<WriteResult> writeAllDirectAsync(List<Change> changes) {
+        throw new UnsupportedOperationException("this implementation of MusterClient has no direct batches");
+    }
 
     /**
      * Returns a keyspace, a sequence of numbers that are unique across all processes. Returns immediately, and returns

@@ -160,16 +160,6 @@ public final class FakeMuster implements MusterClient {
     }
 
     @Override
-    public WriteResult writeAllDirect(List<Change> changes) {
-        return writeAll(changes);
-    }
-
-    @Override
-    public CompletableFuture<WriteResult> writeAllDirectAsync(List<Change> changes) {
-        return writeAllAsync(changes);
-    }
-
-    @Override
     public WriteResult writeDirect(Change change) {
         ask(change);
         return new WriteResult(FakeCluster.POSITION, List.of(change instanceof Change.Register ? 17L : 0L));
