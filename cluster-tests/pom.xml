@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.muster</groupId>
+      <artifactId>registry-sync</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.muster</groupId>
       <artifactId>registry-client-classes</artifactId>
     </dependency>
     <dependency>

@@ -27,10 +27,6 @@
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
-      <artifactId>registry-sync</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.muster</groupId>
       <artifactId>registry-tls</artifactId>
     </dependency>
     <dependency>
