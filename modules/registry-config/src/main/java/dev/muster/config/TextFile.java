@@ -35,7 +35,8 @@ public final class TextFile {
         }
     }
 
-    static String decode(byte[] bytes) throws UnreadableFileException {
+    /** Like {@link #read}, for the content of a file or a stream. */
+    public static String decode(byte[] bytes) throws UnreadableFileException {
         Charset charset = charset(bytes);
         CharsetDecoder decoder = charset.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(bytes);

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.config;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -10,6 +13,7 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
  * Parses YAML and reports each syntax error in one line.
@@ -36,10 +40,33 @@ public final class Yaml {
      * @throws UnreadableFileException if the text is not YAML; the exception contains the line number
      */
     public static Optional<Node> read(String text) throws UnreadableFileException {
+        return parse(text, each -> new Compose(LoadSettings.builder().build()).composeString(each));
+    }
+
+    /**
+     * Parses a text with any number of documents, and returns their root nodes. Resolves merge keys ({@code <<}). The caller has to
+     * bound the length of the text, and the depth to which it follows references.
+     *
+     * @throws UnreadableFileException if the text is not YAML; the exception contains the line number
+     */
+    public static List<Node> readAll(String text) throws UnreadableFileException {
+        LoadSettings settings = LoadSettings.builder()
+                .setSchema(new CoreSchema())
+                .setCodePointLimit(Integer.MAX_VALUE)
+                .setMaxAliasesForCollections(Integer.MAX_VALUE)
+                .build();
+        return parse(text, each -> {
+            List<Node> documents = new ArrayList<>();
+            new Compose(settings).composeAllFromString(each).forEach(documents::add);
+            return documents;
+        });
+    }
+
+    private static <T> T parse(String text, Function<String, T> parser) throws UnreadableFileException {
         StringBuilder corrected = new StringBuilder(text);
         for (int tabs = 0; ; tabs++) {
             try {
-                return new Compose(LoadSettings.builder().build()).composeString(corrected.toString());
+                return parser.apply(corrected.toString());
             } catch (MarkedYamlEngineException e) {
                 if (tabs == MAX_REPLACED_TABS || !replaceTab(corrected, e)) {
                     throw problem(e, text);

@@ -8,8 +8,7 @@ import com.google.gson.JsonObject;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.Journal;
-import dev.muster.keeper.unit.UnitKeeper;
-import dev.muster.keeper.unit.UnitStateMachine;
+import dev.muster.keeper.unit.Unit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -17,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -31,7 +30,7 @@ final class ControlCommands {
     private static final int DEFAULT_INCIDENTS = 20;
     private static final long MAX_PAUSE = Duration.ofDays(1).toMillis();
 
-    private final Map<String, UnitKeeper> units;
+    private final Map<String, Unit> units;
     private final Map<String, String> invalid;
     private final Journal journal;
     private final IncidentArchive archive;
@@ -40,7 +39,7 @@ final class ControlCommands {
     private final Supplier<String> registry;
 
     ControlCommands(
-            Map<String, UnitKeeper> units,
+            Map<String, Unit> units,
             Map<String, String> invalid,
             Journal journal,
             IncidentArchive archive,
@@ -60,11 +59,11 @@ final class ControlCommands {
         String command = requiredText(request, "do");
         return switch (command) {
             case "ps" -> onLoop(this::ps);
-            case "start" -> start(request, "is started", UnitStateMachine::start);
+            case "start" -> start(request, "is started", Unit::start);
             case "stop" -> stop(request);
-            case "restart" -> start(request, "is restarted", UnitStateMachine::restart);
+            case "restart" -> start(request, "is restarted", Unit::restart);
             case "pause" -> pause(request);
-            case "resume" -> updateUnit(request, "is healed again", (machine, at) -> machine.pause(Instant.EPOCH));
+            case "resume" -> updateUnit(request, "is healed again", unit -> unit.pause(Instant.EPOCH));
             case "reload" -> reload(request);
             case "log" -> log(request);
             case "incidents" -> incidents(request);
@@ -91,10 +90,10 @@ final class ControlCommands {
         return answer;
     }
 
-    private JsonObject updateUnit(JsonObject request, String outcome, BiConsumer<UnitStateMachine, Instant> change) {
+    private JsonObject updateUnit(JsonObject request, String outcome, Consumer<Unit> change) {
         return onLoop(() -> {
-            UnitKeeper unit = unit(request);
-            unit.update(machine -> change.accept(machine, now.get()));
+            Unit unit = unit(request);
+            change.accept(unit);
             return message(unit.unit() + " " + outcome);
         });
     }
@@ -103,10 +102,10 @@ final class ControlCommands {
      * Starts or restarts a unit. The response contains the number of the start that will be ready, and the maximum time
      * until then. Clients can poll the state with {@code ps}.
      */
-    private JsonObject start(JsonObject request, String outcome, BiConsumer<UnitStateMachine, Instant> change) {
+    private JsonObject start(JsonObject request, String outcome, Consumer<Unit> change) {
         return onLoop(() -> {
-            UnitKeeper unit = unit(request);
-            unit.update(machine -> change.accept(machine, now.get()));
+            Unit unit = unit(request);
+            change.accept(unit);
             JsonObject answer = message(unit.unit() + " " + outcome);
             answer.addProperty("start", unit.wantedStart());
             answer.addProperty("longestMillis", unit.maxRestartTime().toMillis());
@@ -119,7 +118,7 @@ final class ControlCommands {
      * {@code ps}.
      */
     private JsonObject stop(JsonObject request) {
-        JsonObject answer = updateUnit(request, "is stopped, and stays so", UnitStateMachine::stop);
+        JsonObject answer = updateUnit(request, "is stopped, and stays so", Unit::stop);
         answer.addProperty("longestMillis", unit(request).maxStopTime().toMillis());
         return answer;
     }
@@ -130,12 +129,14 @@ final class ControlCommands {
             throw new IllegalArgumentException("pause: " + millis + " ms (expected: 1 to " + MAX_PAUSE + ")");
         }
         return updateUnit(
-                request, "is left alone for " + millis + " ms", (machine, at) -> machine.pause(at.plusMillis(millis)));
+                request,
+                "is left alone for " + millis + " ms",
+                unit -> unit.pause(now.get().plusMillis(millis)));
     }
 
     private JsonObject reload(JsonObject request) {
         CompletableFuture<String> outcome =
-                CompletableFuture.supplyAsync(() -> unit(request), loop).thenCompose(UnitKeeper::reload);
+                CompletableFuture.supplyAsync(() -> unit(request), loop).thenCompose(Unit::reload);
         return message(waitFor(outcome));
     }
 
@@ -181,9 +182,9 @@ final class ControlCommands {
         return answer;
     }
 
-    private UnitKeeper unit(JsonObject request) {
+    private Unit unit(JsonObject request) {
         String name = requiredText(request, "unit");
-        UnitKeeper unit = units.get(name);
+        Unit unit = units.get(name);
         if (unit == null) {
             throw new IllegalArgumentException("unit " + name
                     + (invalid.containsKey(name)

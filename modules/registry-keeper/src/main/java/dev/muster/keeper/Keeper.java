@@ -22,9 +22,9 @@ import dev.muster.keeper.unit.IncidentType;
 import dev.muster.keeper.unit.KeeperContext;
 import dev.muster.keeper.unit.PortAllocator;
 import dev.muster.keeper.unit.SteadyClock;
+import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.UnitFile;
 import dev.muster.keeper.unit.UnitInstances;
-import dev.muster.keeper.unit.UnitKeeper;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -69,7 +69,7 @@ final class Keeper implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("muster-keeper"));
     private final ExecutorService workers = Executors.newCachedThreadPool(DaemonThreads.named("muster-keeper-work"));
     private final Prober prober = new Prober();
-    private final Map<String, UnitKeeper> units = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Map<String, Unit> units = Collections.synchronizedMap(new LinkedHashMap<>());
     private final FileChannel lock;
     private final LogRotation logs;
     private final Journal journal;
@@ -115,7 +115,7 @@ final class Keeper implements AutoCloseable {
         KeeperContext.RegistryAccess registryAccess = registryAccess(registrations, client);
         for (Manifest manifest : manifests.units()) {
             try {
-                units.put(manifest.unit(), UnitKeeper.resume(manifest, context, registryAccess));
+                units.put(manifest.unit(), Unit.resume(manifest, context, registryAccess));
             } catch (IOException e) {
                 LOG.error("the keeper does not supervise {}: {}", manifest.unit(), e.getMessage());
                 invalid.put(manifest.unit(), String.valueOf(e.getMessage()));
@@ -147,7 +147,7 @@ final class Keeper implements AutoCloseable {
     public void close() throws IOException {
         control.close();
         loop.shutdownNow();
-        units.values().forEach(UnitKeeper::close);
+        units.values().forEach(Unit::close);
         workers.shutdown();
         prober.close();
         logs.close();
@@ -166,7 +166,7 @@ final class Keeper implements AutoCloseable {
     }
 
     private void tick() {
-        for (UnitKeeper unit : List.copyOf(units.values())) {
+        for (Unit unit : List.copyOf(units.values())) {
             try {
                 unit.tick(unit.after().stream().allMatch(this::isReadyOrEnded));
             } catch (RuntimeException e) {
@@ -179,7 +179,7 @@ final class Keeper implements AutoCloseable {
     }
 
     private boolean isReadyOrEnded(String name) {
-        UnitKeeper unit = units.get(name);
+        Unit unit = units.get(name);
         return unit == null || unit.isReadyOrEnded();
     }
 
@@ -214,7 +214,7 @@ final class Keeper implements AutoCloseable {
             onUnit(name, unit -> unit.notRegistered(start, reason));
         }
 
-        private void onUnit(String name, Consumer<UnitKeeper> task) {
+        private void onUnit(String name, Consumer<Unit> task) {
             loop.execute(() ->
                     Optional.ofNullable(units.get(UnitInstances.unitOf(name))).ifPresent(task));
         }

@@ -53,6 +53,11 @@ public record Manifest(
         Memory memory,
         List<Route> routes) {
 
+    /** Whether the keeper starts the program. Otherwise {@code argv} is empty, and {@code listing} and {@code ready} are present. */
+    public boolean hasProcess() {
+        return !argv.isEmpty();
+    }
+
     /** Whether the unit runs {@code muster server}, directly or behind a program such as {@code nice}. */
     public boolean isRegistryNode() {
         int program = argv.indexOf("server") - 1;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.manifest;
 
+import dev.muster.config.document.Problems;
 import java.util.List;
 
 /** A manifest is invalid. The message contains one line for each problem. */
@@ -9,5 +10,11 @@ public final class ManifestException extends Exception {
 
     ManifestException(List<String> problems) {
         super(String.join("\n", problems));
+    }
+
+    static void throwIfAny(Problems problems) throws ManifestException {
+        if (problems.count() > 0) {
+            throw new ManifestException(problems.lines());
+        }
     }
 }

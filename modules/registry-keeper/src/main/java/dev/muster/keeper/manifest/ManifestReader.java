@@ -4,6 +4,8 @@ package dev.muster.keeper.manifest;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.Values;
 import dev.muster.config.Yaml;
+import dev.muster.config.document.Problems;
+import dev.muster.config.document.Section;
 import dev.muster.keeper.manifest.Manifest.Address;
 import dev.muster.keeper.manifest.Manifest.Listing;
 import dev.muster.keeper.manifest.Manifest.Memory;
@@ -40,6 +42,19 @@ final class ManifestReader {
     private static final Pattern GRPC_SERVICE = Pattern.compile("[A-Za-z0-9_.-]{0,100}");
     private static final Pattern K_OF_N = Pattern.compile("([0-9]{1,2}) of ([0-9]{1,2})");
 
+    private static final List<String> PROCESS_KEYS = List.of(
+            "environment",
+            "folder",
+            "pid-file",
+            "stop",
+            "reload",
+            "check",
+            "alive",
+            "grace",
+            "restart",
+            "memory",
+            "routes");
+
     private final String unit;
     private final Set<String> ports = new HashSet<>();
 
@@ -58,9 +73,13 @@ final class ManifestReader {
             problems.add("the name of the unit: " + unit + " (expected: " + NameRules.NAME_EXPECTED + ")");
         }
         Optional<MappingNode> root = root(text, problems);
-        problems.throwIfAny();
-        Manifest manifest = new ManifestReader(unit).manifest(new Section("", root.orElseThrow(), host, problems));
-        problems.throwIfAny();
+        ManifestException.throwIfAny(problems);
+        Section top = new Section(root.orElseThrow(), value -> value.replace("${host}", host), problems);
+        Manifest manifest = new ManifestReader(unit).manifest(top);
+        if (problems.count() == 0 && top.has("argv") && !manifest.hasProcess()) {
+            top.addProblem("argv", "empty (expected: [/path/to/program, argument])");
+        }
+        ManifestException.throwIfAny(problems);
         return manifest;
     }
 
@@ -81,19 +100,22 @@ final class ManifestReader {
     private Manifest manifest(Section top) {
         Kind kind = top.get("kind", Kind.SERVICE, Values.oneOf(Kind.class));
         Optional<Listing> listing = listing(top);
+        if (!top.has("argv")) {
+            checkUnitWithoutProcess(top, listing);
+        }
         Optional<Path> pidFile = top.find("pid-file", ManifestReader::absolute);
         Manifest manifest = new Manifest(
                 unit,
                 kind,
-                argv(top, "argv", true),
+                argv(top, "argv"),
                 environment(top),
                 folder(top),
                 after(top),
                 listing,
                 pidFile,
-                argv(top, "stop", false),
-                argv(top, "reload", false),
-                argv(top, "check", false),
+                argv(top, "stop"),
+                argv(top, "reload"),
+                argv(top, "check"),
                 probe(top, "ready"),
                 probe(top, "alive"),
                 top.get("start", Duration.ofSeconds(90), Values.duration(MIN_DURATION, NameRules.DAY)),
@@ -116,12 +138,26 @@ final class ManifestReader {
         return manifest;
     }
 
-    private List<String> argv(Section section, String key, boolean required) {
+    private static void checkUnitWithoutProcess(Section top, Optional<Listing> listing) {
+        if (listing.isEmpty() || !top.has("ready")) {
+            top.addProblem(
+                    "argv",
+                    "missing (expected: [/path/to/program, argument]; or register and ready, for a program that"
+                            + " something else starts)");
+            return;
+        }
+        PROCESS_KEYS.stream()
+                .filter(top::has)
+                .forEach(key -> top.addProblem(key, "without argv (expected: only if the keeper starts the program)"));
+        if (listing.get().endpoints().stream()
+                .anyMatch(address -> address.port().isEmpty())) {
+            top.addProblem("register", "no fixed port, and no argv (expected: the port at which the program listens)");
+        }
+    }
+
+    private List<String> argv(Section section, String key) {
         List<String> argv = section.list(key);
         if (argv.isEmpty()) {
-            if (required && !section.has(key)) {
-                section.addProblem(key, "missing (expected: [/path/to/program, argument])");
-            }
             return argv;
         }
         Path program = Path.of(argv.get(0));
@@ -311,7 +347,7 @@ final class ManifestReader {
     }
 
     private Optional<Target> exec(Section section) {
-        List<String> argv = argv(section, "exec", false);
+        List<String> argv = argv(section, "exec");
         return argv.isEmpty() ? Optional.empty() : Optional.of(new Target.Exec(argv));
     }
 

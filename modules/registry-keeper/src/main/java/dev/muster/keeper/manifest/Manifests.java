@@ -4,6 +4,7 @@ package dev.muster.keeper.manifest;
 import dev.muster.config.FileProblem;
 import dev.muster.config.TextFile;
 import dev.muster.config.UnreadableFileException;
+import dev.muster.config.document.Problems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,16 +95,14 @@ public record Manifests(
             if (Files.size(file) > MAX_FILE_BYTES) {
                 problems.add(Files.size(file) + " bytes (expected: up to " + MAX_FILE_BYTES + ")");
             }
-            problems.throwIfAny();
+            ManifestException.throwIfAny(problems);
             return ManifestReader.read(unit, host, TextFile.read(file), problems);
         } catch (UnreadableFileException e) {
             problems.add(e);
-            problems.throwIfAny();
-            throw new IllegalStateException(e);
+            throw new ManifestException(problems.lines());
         } catch (IOException e) {
             problems.add("cannot be read: " + FileProblem.reason(e));
-            problems.throwIfAny();
-            throw new IllegalStateException(e);
+            throw new ManifestException(problems.lines());
         }
     }
 

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Supervises one unit: observes its processes, lets {@link UnitStateMachine} decide, and executes the resulting actions.
  * Each decision is on disk before its actions are executed. Confined to the keeper's event loop.
  */
-public final class UnitKeeper implements AutoCloseable {
+final class UnitKeeper implements Unit {
     private static final Logger LOG = LoggerFactory.getLogger(UnitKeeper.class);
 
     private final Manifest manifest;
@@ -95,7 +95,7 @@ public final class UnitKeeper implements AutoCloseable {
     }
 
     /** Resumes the supervision of a unit with the state that the previous keeper process stored. */
-    public static UnitKeeper resume(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
+    static UnitKeeper resume(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
         UnitKeeper keeper = new UnitKeeper(
                 manifest, context, registry, UnitFile.open(context.data().resolve("units"), manifest.unit()));
@@ -103,43 +103,51 @@ public final class UnitKeeper implements AutoCloseable {
         return keeper;
     }
 
+    @Override
     public String unit() {
         return manifest.unit();
     }
 
+    @Override
     public List<String> after() {
         return manifest.after();
     }
 
-    /** Whether units that depend on this one may start: it is ready, stopped or given up. */
+    @Override
     public boolean isReadyOrEnded() {
         return stateMachine.phase() == Phase.READY || stateMachine.toRecord().gaveUp() || isStoppedOrGivenUp();
     }
 
-    /** The status for the control socket. */
+    @Override
     public JsonObject status() {
         JsonObject status = UnitStatus.of(
-                manifest, stateMachine, ports, instances.problem(slot).orElse(""), routes.states(), now());
+                manifest,
+                stateMachine.toRecord(),
+                stateMachine.since(),
+                ports,
+                instances.problem(slot).orElse(""),
+                routes.states(),
+                now());
         status.addProperty("end", exitNote);
         return status;
     }
 
-    /** The maximum time from a stop command to the end of the process. */
+    @Override
     public Duration maxStopTime() {
         return manifest.drain().plus(manifest.grace());
     }
 
-    /** The maximum time from a restart command until the next process is ready. */
+    @Override
     public Duration maxRestartTime() {
         return maxStopTime().plus(manifest.start());
     }
 
-    /** The number of the start whose process runs when all commands are carried out. */
+    @Override
     public long wantedStart() {
         return stateMachine.wantedStart();
     }
 
-    /** The log file of the unit's own process. */
+    @Override
     public Path log() {
         return programs.log(slot);
     }
@@ -149,7 +157,6 @@ public final class UnitKeeper implements AutoCloseable {
         return programs.log(stateMachine.process().filter(process::equals).isPresent() ? slot : 1 - slot);
     }
 
-    /** Stops the supervision. The processes continue to run. */
     @Override
     public void close() {
         memoryRecovery.close();
@@ -158,11 +165,7 @@ public final class UnitKeeper implements AutoCloseable {
 
     // ---- observe --------------------------------------------------------------------------------------------------
 
-    /**
-     * Polls and probes the processes and executes all due actions. Called periodically.
-     *
-     * @param mayStart whether all units that this one depends on are ready
-     */
+    @Override
     public void tick(boolean mayStart) {
         findProcessByPidFile();
         pollAdoptedProcess();
@@ -263,13 +266,33 @@ public final class UnitKeeper implements AutoCloseable {
 
     // ---- commands -------------------------------------------------------------------------------------------------
 
+    @Override
+    public void start() {
+        update(machine -> machine.start(now()));
+    }
+
+    @Override
+    public void stop() {
+        update(machine -> machine.stop(now()));
+    }
+
+    @Override
+    public void restart() {
+        update(machine -> machine.restart(now()));
+    }
+
+    @Override
+    public void pause(Instant until) {
+        update(machine -> machine.pause(until));
+    }
+
     /** Applies an event to the state machine and executes the resulting actions. */
-    public void update(Consumer<UnitStateMachine> event) {
+    void update(Consumer<UnitStateMachine> event) {
         event.accept(stateMachine);
         executeActions();
     }
 
-    /** Runs the check command and then the reload command. The future returns a message about the outcome. */
+    @Override
     public CompletableFuture<String> reload() {
         return programs.reload(ports, slot);
     }
@@ -301,7 +324,7 @@ public final class UnitKeeper implements AutoCloseable {
         if (action instanceof Action.RecordIncident incident) {
             recordIncident(incident.type(), unit() + "." + incident.start(), incident.text());
         } else if (action instanceof Action.Start start) {
-            start(start.number());
+            startProcess(start.number());
         } else if (action instanceof Action.Register register) {
             instances.register(ownProcess(), register.up() ? InstanceStatus.UP : InstanceStatus.DOWN);
         } else if (action instanceof Action.Drain) {
@@ -310,7 +333,7 @@ public final class UnitKeeper implements AutoCloseable {
             claim = "";
             instances.deregister(slot);
         } else if (action instanceof Action.Stop) {
-            stop();
+            stopProcess();
         } else if (action instanceof Action.Kill) {
             kill();
         } else if (action instanceof Action.DumpAndKill) {
@@ -324,7 +347,7 @@ public final class UnitKeeper implements AutoCloseable {
         context.recordIncident(instances.incident(type, id, slot, text));
     }
 
-    private void start(long number) {
+    private void startProcess(long number) {
         claim = "";
         killedAfterGrace = false;
         probes.reset();
@@ -344,7 +367,7 @@ public final class UnitKeeper implements AutoCloseable {
         }
     }
 
-    private void stop() {
+    private void stopProcess() {
         if (!manifest.stop().isEmpty()) {
             Map<String, Integer> currentPorts = ports;
             int currentSlot = slot;
@@ -455,10 +478,6 @@ public final class UnitKeeper implements AutoCloseable {
         return stateMachine.process();
     }
 
-    void restart() {
-        update(machine -> machine.restart(now()));
-    }
-
     /** Starts a second process and registers it as DOWN. Returns whether it started. */
     boolean startSecondProcess(LaunchCommand command) {
         swapped = swapped && secondProcess.current() != null;
@@ -501,7 +520,7 @@ public final class UnitKeeper implements AutoCloseable {
 
     // ---- results of registrations ---------------------------------------------------------------------------------
 
-    /** Stores the claim after the registry accepted the registration of a start. */
+    @Override
     public void registered(long start, String newClaim) {
         if (start == stateMachine.toRecord().starts()) {
             claim = newClaim;
@@ -511,7 +530,7 @@ public final class UnitKeeper implements AutoCloseable {
         }
     }
 
-    /** Records that the unit is not registered, for a reason that does not resolve itself. */
+    @Override
     public void notRegistered(long start, String reason) {
         recordIncident(IncidentType.NOT_LISTED, unit() + "." + start, reason);
     }

@@ -21,12 +21,12 @@ final class UnitStatus {
     /** {@code listing} is the reason why the unit is not registered as desired; empty if there is none. */
     static JsonObject of(
             Manifest manifest,
-            UnitStateMachine stateMachine,
+            UnitRecord record,
+            Instant since,
             Map<String, Integer> ports,
             String listing,
             List<Routes.State> routes,
             Instant now) {
-        UnitRecord record = stateMachine.toRecord();
         JsonObject json = new JsonObject();
         json.addProperty("unit", manifest.unit());
         json.addProperty("kind", manifest.kind().name().toLowerCase(Locale.ROOT));
@@ -36,8 +36,9 @@ final class UnitStatus {
                 record.gaveUp() && record.phase() == Phase.DOWN
                         ? "gave-up"
                         : record.phase().name().toLowerCase(Locale.ROOT));
-        json.addProperty("pid", stateMachine.process().map(ProcessId::pid).orElse(0L));
-        json.addProperty("sinceMillis", stateMachine.since().toEpochMilli());
+        json.addProperty(
+                "pid", Optional.ofNullable(record.process()).map(ProcessId::pid).orElse(0L));
+        json.addProperty("sinceMillis", since.toEpochMilli());
         json.addProperty("starts", record.starts());
         json.addProperty("restarts", record.restarts().size());
         json.addProperty("pausedUntilMillis", record.pausedUntil() > now.toEpochMilli() ? record.pausedUntil() : 0);

@@ -288,6 +288,23 @@ final class ManifestsTest {
         assertThat(manifests.misnamed().get("d.yaml.txt")).contains("expected: d.yaml");
     }
 
+    @Test
+    void unitWithoutArgvNeedsARegistrationAProbeAndNoKeyOfAProcess() throws IOException {
+        String register = "register: {service: db, endpoints: {sql: {host: h, port: 5432}}}\n";
+        String ready = "ready: {exec: [/bin/true]}\n";
+
+        assertThat(read("a", register + ready).units())
+                .extracting(Manifest::hasProcess)
+                .containsExactly(false);
+        assertThat(problems(register)).startsWith("argv: missing");
+        assertThat(problems(ready)).startsWith("argv: missing");
+        assertThat(problems("argv: []")).startsWith("argv: empty");
+        assertThat(problems(register + ready + "stop: [/bin/true]"))
+                .startsWith("stop: without argv")
+                .endsWith("[a.yaml:3]");
+        assertThat(problems(register.replace("5432", "auto") + ready)).startsWith("register: no fixed port");
+    }
+
     private String problems(String text) throws IOException {
         Manifests manifests = read("a", text);
         assertThat(manifests.units()).isEmpty();

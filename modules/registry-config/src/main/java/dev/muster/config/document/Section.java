@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper.manifest;
+package dev.muster.config.document;
 
 import dev.muster.config.RaisedValueException;
 import dev.muster.config.Spelling;
@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -18,24 +20,27 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /**
- * A YAML mapping. Values are read as plain text, without YAML's type detection, and <code>${host}</code> is replaced by
- * the host name. {@link #reportUnknownKeys} reports all keys that the caller has not read. Not thread-safe.
+ * A YAML mapping. Values are read as plain text, without YAML's type detection.
+ * {@link #reportUnknownKeys} reports all keys that the caller has not read. Not thread-safe.
  */
-final class Section {
+public final class Section {
     private static final int MAX_QUOTE_CHARS = 60;
-
-    private static final String HOST = "${host}";
 
     private final String path;
     private final int line;
-    private final String host;
+    private final UnaryOperator<String> variables;
     private final Problems problems;
     private final Map<String, Node> values = new LinkedHashMap<>();
     private final TreeSet<String> readKeys = new TreeSet<>();
 
-    Section(String path, MappingNode node, String host, Problems problems) {
+    /** Reads the top of a document. {@code variables} replaces the variables in each value. */
+    public Section(MappingNode node, UnaryOperator<String> variables, Problems problems) {
+        this("", node, variables, problems);
+    }
+
+    private Section(String path, MappingNode node, UnaryOperator<String> variables, Problems problems) {
         this.path = path;
-        this.host = host;
+        this.variables = variables;
         this.line = line(node);
         this.problems = problems;
         for (NodeTuple tuple : node.getValue()) {
@@ -48,17 +53,17 @@ final class Section {
     }
 
     /** All keys of the section. */
-    List<String> keys() {
+    public List<String> keys() {
         return List.copyOf(values.keySet());
     }
 
-    boolean has(String key) {
+    public boolean has(String key) {
         readKeys.add(key);
         return values.containsKey(key);
     }
 
     /** An optional value. */
-    <T> Optional<T> find(String key, Function<String, T> parser) {
+    public <T> Optional<T> find(String key, Function<String, T> parser) {
         String text = scalar(key);
         if (text == null) {
             return Optional.empty();
@@ -75,12 +80,12 @@ final class Section {
     }
 
     /** An optional value with a default. */
-    <T> T get(String key, T fallback, Function<String, T> parser) {
+    public <T> T get(String key, T fallback, Function<String, T> parser) {
         return find(key, parser).orElse(fallback);
     }
 
     /** A required text. Reports a problem and returns an empty text if it is missing. */
-    String required(String key, Function<String, String> parser) {
+    public String required(String key, Function<String, String> parser) {
         if (!has(key)) {
             problems.add(line, path + key + ": missing (expected: a value)");
             return "";
@@ -89,7 +94,7 @@ final class Section {
     }
 
     /** A list of texts; empty if it is missing. */
-    List<String> list(String key) {
+    public List<String> list(String key) {
         readKeys.add(key);
         Node value = values.get(key);
         if (value == null) {
@@ -106,22 +111,25 @@ final class Section {
     }
 
     /** A mapping of texts; empty if it is missing. */
-    Map<String, String> map(String key) {
+    public Map<String, String> map(String key) {
+        return section(key).map(Section::texts).orElse(Map.of());
+    }
+
+    /** All values of this section, which have to be texts. */
+    public Map<String, String> texts() {
         Map<String, String> map = new LinkedHashMap<>();
-        section(key).ifPresent(section -> {
-            for (String name : section.keys()) {
-                section.find(name, Function.identity()).ifPresent(value -> map.put(name, value));
-            }
-        });
+        for (String name : keys()) {
+            find(name, Function.identity()).ifPresent(value -> map.put(name, value));
+        }
         return map;
     }
 
     /** An optional nested section. */
-    Optional<Section> section(String key) {
+    public Optional<Section> section(String key) {
         readKeys.add(key);
         Node value = values.get(key);
         if (value instanceof MappingNode mapping) {
-            return Optional.of(new Section(path + key + ".", mapping, host, problems));
+            return Optional.of(new Section(path + key + ".", mapping, variables, problems));
         }
         if (value != null) {
             addProblem(key, "not a block (expected: lines of key: value under it)");
@@ -129,18 +137,36 @@ final class Section {
         return Optional.empty();
     }
 
+    /** Passes each section of an optional list to the reader. Problems name their keys without a path. */
+    public void forEachSection(String key, Consumer<Section> reader) {
+        readKeys.add(key);
+        Node value = values.get(key);
+        if (value instanceof SequenceNode sequence) {
+            for (Node item : sequence.getValue()) {
+                if (item instanceof MappingNode mapping) {
+                    reader.accept(new Section(mapping, variables, problems));
+                } else {
+                    problems.add(line(item), path + key + ": an item that is not a block (expected: - key: value)");
+                }
+            }
+        } else if (value != null) {
+            addProblem(key, "not a list (expected: items that begin with '- ', or [] for none)");
+        }
+    }
+
     /** Reports a problem with the value of a key, or with the section if the key is missing. */
-    void addProblem(String key, String problem) {
+    public void addProblem(String key, String problem) {
         problems.add(lineOf(key), path + key + ": " + problem);
     }
 
-    private int lineOf(String key) {
+    /** The line of the value of a key, or of the section if the key is missing. */
+    public int lineOf(String key) {
         Node value = values.get(key);
         return value == null ? line : line(value);
     }
 
     /** Reports all keys that were not read as unknown. */
-    void reportUnknownKeys() {
+    public void reportUnknownKeys() {
         values.forEach((key, value) -> {
             if (!readKeys.contains(key)) {
                 addProblem(key, "unknown (did you mean " + Spelling.nearest(key, readKeys) + "?)");
@@ -148,7 +174,8 @@ final class Section {
         });
     }
 
-    static int line(Node node) {
+    /** The line in which a node begins, from 1. */
+    public static int line(Node node) {
         return node.getStartMark().map(mark -> mark.getLine() + 1).orElse(1);
     }
 
@@ -163,7 +190,7 @@ final class Section {
     }
 
     private String text(ScalarNode value) {
-        return value.getValue().replace(HOST, host);
+        return variables.apply(value.getValue());
     }
 
     private static String quoted(String text) {

@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import com.google.gson.JsonObject;
+import dev.muster.client.InstanceStatus;
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.process.ProcessId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A unit without a process: probes a program that something else starts, and registers it as {@link ExternalState} decides.
+ * Confined to the keeper's event loop.
+ */
+final class ExternalUnit implements Unit {
+    private static final Logger LOG = LoggerFactory.getLogger(ExternalUnit.class);
+
+    /** There is never a second process. */
+    private static final int SLOT = 0;
+
+    private final Manifest manifest;
+    private final KeeperContext context;
+    private final UnitFile file;
+    private final UnitInstances instances;
+    private final Map<String, Integer> ports;
+    private final Manifest.Probe probe;
+    private final PeriodicProbe periodic;
+    private final ExternalState state;
+
+    private String claim;
+    private Optional<InstanceStatus> published = Optional.empty();
+
+    ExternalUnit(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry) throws IOException {
+        this.manifest = manifest;
+        this.context = context;
+        this.file = UnitFile.open(context.data().resolve("units"), manifest.unit());
+        this.instances = new UnitInstances(manifest, registry, context.namespace());
+        this.ports = new UnitPorts(manifest, context.ports()).allocate(Map.of(), true);
+        this.probe = manifest.ready().orElseThrow();
+        this.periodic = new PeriodicProbe(probe, context.loop());
+        this.state = new ExternalState(
+                file.content().memo(),
+                manifest.start(),
+                manifest.drain(),
+                context.clock().instant());
+        this.claim = file.content().slot() == SLOT ? file.content().claim() : "";
+        periodic.reset(true);
+    }
+
+    @Override
+    public String unit() {
+        return manifest.unit();
+    }
+
+    @Override
+    public List<String> after() {
+        return manifest.after();
+    }
+
+    @Override
+    public boolean isReadyOrEnded() {
+        return state.phase() == Phase.READY || !state.isWanted();
+    }
+
+    @Override
+    public JsonObject status() {
+        String note = state.phase() == Phase.UNREADY ? "external program; its probe fails" : "external program";
+        JsonObject status = UnitStatus.of(
+                manifest,
+                toRecord(state.phase(), null, note),
+                state.since(),
+                ports,
+                instances.problem(SLOT).orElse(""),
+                List.of(),
+                now());
+        status.addProperty("end", "");
+        return status;
+    }
+
+    @Override
+    public Duration maxStopTime() {
+        return manifest.drain();
+    }
+
+    @Override
+    public Duration maxRestartTime() {
+        return manifest.drain().plus(manifest.start());
+    }
+
+    @Override
+    public long wantedStart() {
+        return state.isProbed() ? state.starts() : state.starts() + 1;
+    }
+
+    @Override
+    public void tick(boolean mayStart) {
+        state.tick(mayStart, now());
+        publish();
+        if (state.isProbed()) {
+            periodic.probeIfDue(
+                    now(), () -> context.prober().probe(probe.target(), ports, probe.timeout()), this::probed);
+        }
+    }
+
+    private void probed(PeriodicProbe.Result result) {
+        if (result.success() && state.phase() == Phase.STARTING) {
+            // Failures before the first success must not count against a program that is ready now.
+            periodic.reset(false);
+        }
+        state.probed(result, now());
+        publish();
+    }
+
+    @Override
+    public void start() {
+        state.start();
+        save();
+    }
+
+    @Override
+    public void stop() {
+        state.stop(now());
+        periodic.reset(true);
+        save();
+        publish();
+    }
+
+    @Override
+    public void restart() {
+        throw noProcess("restart");
+    }
+
+    @Override
+    public void pause(Instant until) {
+        throw noProcess("supervise");
+    }
+
+    @Override
+    public CompletableFuture<String> reload() {
+        return CompletableFuture.failedFuture(noProcess("reload"));
+    }
+
+    @Override
+    public Path log() {
+        throw noProcess("read the output of");
+    }
+
+    @Override
+    public void registered(long start, String newClaim) {
+        if (start == state.starts() && published.isPresent()) {
+            claim = newClaim;
+            save();
+        }
+    }
+
+    @Override
+    public void notRegistered(long start, String reason) {
+        LOG.warn("{} {}: {}", IncidentType.NOT_LISTED, unit(), reason);
+        context.recordIncident(instances.incident(IncidentType.NOT_LISTED, unit() + "." + start, SLOT, reason));
+    }
+
+    @Override
+    public void close() {
+        // A running probe belongs to the keeper's prober, which ends it.
+    }
+
+    /** Stores and registers the status if it has changed. */
+    private void publish() {
+        Optional<InstanceStatus> status = state.status();
+        if (status.equals(published)) {
+            return;
+        }
+        LOG.info("{}: {}", unit(), state.phase());
+        published = status;
+        if (status.isEmpty()) {
+            claim = "";
+        }
+        save();
+        status.ifPresentOrElse(
+                present -> instances.register(new ProcessRecord(state.starts(), SLOT, null, ports, claim), present),
+                () -> instances.deregister(SLOT));
+    }
+
+    private void save() {
+        // A process from an earlier manifest stays on record. If argv returns, it is adopted and not started twice.
+        UnitRecord record = toRecord(state.storedPhase(), file.content().memo().process(), null);
+        try {
+            file.write(new UnitFile.Content(
+                    record, ports, claim, SLOT, null, file.content().growth()));
+        } catch (IOException e) {
+            LOG.error("cannot write the state of {}; the next keeper process will not know it", unit(), e);
+        }
+    }
+
+    private UnitRecord toRecord(Phase phase, @Nullable ProcessId process, @Nullable String note) {
+        return new UnitRecord(
+                state.isWanted(),
+                phase,
+                state.starts(),
+                process,
+                List.of(),
+                false,
+                0,
+                note,
+                context.processes().bootId());
+    }
+
+    private IllegalArgumentException noProcess(String action) {
+        return new IllegalArgumentException(unit() + ": the keeper does not " + action
+                + " a program that something else starts (expected: a unit with argv)");
+    }
+
+    private Instant now() {
+        return context.clock().instant();
+    }
+}

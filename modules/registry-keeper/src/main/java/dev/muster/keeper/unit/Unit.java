@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import com.google.gson.JsonObject;
+import dev.muster.keeper.manifest.Manifest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What one manifest defines. A command that the unit cannot carry out throws an IllegalArgumentException with a text for the
+ * operator. Confined to the keeper's event loop.
+ */
+public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalUnit {
+    /** Continues with the state that the previous keeper process stored. */
+    static Unit resume(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
+            throws IOException {
+        return manifest.hasProcess()
+                ? UnitKeeper.resume(manifest, context, registry)
+                : new ExternalUnit(manifest, context, registry);
+    }
+
+    String unit();
+
+    List<String> after();
+
+    /** Whether units that depend on this one may start: it is ready, stopped or given up. */
+    boolean isReadyOrEnded();
+
+    /** The status for the control socket. */
+    JsonObject status();
+
+    /** The maximum time from a stop command to the end of the process. */
+    Duration maxStopTime();
+
+    /** The maximum time from a restart command until the next process is ready. */
+    Duration maxRestartTime();
+
+    /** The number of the start whose process runs when all commands are carried out. */
+    long wantedStart();
+
+    /** The log file of the unit's own process. */
+    Path log();
+
+    /**
+     * Polls and probes the processes and executes all due actions. Called periodically.
+     *
+     * @param mayStart whether all units that this one depends on are ready
+     */
+    void tick(boolean mayStart);
+
+    /** Runs the check command and then the reload command. The future returns a message about the outcome. */
+    CompletableFuture<String> reload();
+
+    /** Stores the claim after the registry accepted the registration of a start. */
+    void registered(long start, String newClaim);
+
+    /** Records that the unit is not registered, for a reason that does not resolve itself. */
+    void notRegistered(long start, String reason);
+
+    void start();
+
+    /** Stops the unit until an operator starts it. */
+    void stop();
+
+    void restart();
+
+    /** Suspends the supervision until this time. */
+    void pause(Instant until);
+
+    /** Stops the supervision. Processes continue to run. */
+    @Override
+    void close();
+}
