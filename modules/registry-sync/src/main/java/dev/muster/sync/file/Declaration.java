@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.file;
+
+import dev.muster.client.Endpoint;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.ServiceInstance;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckResult;
+import dev.muster.config.check.InvalidCheckException;
+import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.reconcile.Wanted;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An instance as a file declares it. Files have no status, so what operators and checkers have set stays. Immutable.
+ *
+ * @param fresh the declared values, with owner and check in the metadata
+ * @param namesWeight whether the file sets the weight
+ */
+record Declaration(ServiceInstance fresh, boolean namesWeight) implements Wanted {
+    @Override
+    public ServiceInstance over(ServiceInstance listed) {
+        Map<String, String> metadata = Reserved.keep(listed, fresh.metadata());
+        boolean checked = fresh.metadata().containsKey(Check.METADATA_KEY);
+        if (!checked) {
+            metadata.remove(Check.METADATA_KEY);
+        } else if (check(listed).equals(check(fresh))) {
+            // The same check in other words is no change.
+            metadata.put(Check.METADATA_KEY, listed.metadata().get(Check.METADATA_KEY));
+        }
+        // A verdict ends with its address, and with its check: no checker would ever revise it.
+        boolean verdictEnds = checked ? hasMovedFrom(listed) : listed.metadata().containsKey(Check.METADATA_KEY);
+        if (verdictEnds) {
+            metadata.remove(CheckResult.METADATA_KEY);
+        }
+        return fresh.metadata(metadata)
+                .weight(namesWeight ? fresh.weight() : listed.weight())
+                .status(verdictEnds && listed.status() != InstanceStatus.DRAINING ? fresh.status() : listed.status());
+    }
+
+    /** Returns the check of an instance; empty if it has none that a file could declare. */
+    static Optional<Check> check(ServiceInstance instance) {
+        try {
+            return Optional.ofNullable(instance.metadata().get(Check.METADATA_KEY))
+                    .map(Check::parse)
+                    .map(check -> check.requireEndpoint(
+                            instance.endpoints().stream().map(Endpoint::name).toList()));
+        } catch (InvalidCheckException faulty) {
+            return Optional.empty();
+        }
+    }
+
+    /** An endpoint more or less is no reason to take an instance out of service. */
+    private boolean hasMovedFrom(ServiceInstance listed) {
+        return !addresses(fresh).containsAll(addresses(listed))
+                && !addresses(listed).containsAll(addresses(fresh));
+    }
+
+    private static List<String> addresses(ServiceInstance instance) {
+        return instance.endpoints().stream().map(Endpoint::address).toList();
+    }
+}

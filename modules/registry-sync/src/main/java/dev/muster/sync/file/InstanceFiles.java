@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.file;
+
+import dev.muster.client.InstanceKey;
+import dev.muster.config.FileProblem;
+import dev.muster.config.TextFile;
+import dev.muster.config.UnreadableFileException;
+import dev.muster.config.Yaml;
+import dev.muster.config.document.Problems;
+import dev.muster.config.document.Section;
+import dev.muster.core.name.ServiceName;
+import dev.muster.sync.reconcile.Owner;
+import dev.muster.sync.reconcile.Reconciler;
+import dev.muster.sync.reconcile.Reconciler.Permit;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+
+/** Collects the instances that files declare, and all problems with their file and line. Not thread-safe. */
+public final class InstanceFiles {
+    private static final int MAX_FILE_MIB = 64;
+    private static final int MAX_FILE_BYTES = MAX_FILE_MIB << 20;
+    private static final String CONTENT = "(expected: the keys owner and instances; 'instances: []' declares none)";
+
+    /** Some editors append .txt. A file that is skipped would count as removed. */
+    private static final Pattern FILE_NAME =
+            Pattern.compile("[^.].*\\.(ya?ml|json)(\\.txt)?", Pattern.CASE_INSENSITIVE);
+
+    private final String callersNamespace;
+    private final Set<Owner> owners = new HashSet<>();
+    private final List<Declaration> declarations = new ArrayList<>();
+    private final Map<InstanceKey, String> places = new HashMap<>();
+    private final List<Problems> problemsOfFiles = new ArrayList<>();
+
+    /**
+     * Creates an empty collection.
+     *
+     * @param callersNamespace the namespace that the user has selected. Unless it is the default one, files have to name theirs: an
+     *     owner spans all namespaces, so a file that followed this setting would prune what it has declared in another one
+     */
+    public InstanceFiles(String callersNamespace) {
+        this.callersNamespace = callersNamespace;
+    }
+
+    /** Adds a file, or the YAML and JSON files of a folder without its subfolders. */
+    public void add(Path place) {
+        if (!Files.isDirectory(place)) {
+            addFile(place);
+            return;
+        }
+        try (Stream<Path> entries = Files.list(place)) {
+            List<Path> files = entries.filter(file -> FILE_NAME
+                            .matcher(String.valueOf(file.getFileName()))
+                            .matches())
+                    .sorted()
+                    .toList();
+            if (files.isEmpty()) {
+                problemsOf(place.toString()).add("no file to read in this folder (expected: *.yaml, *.yml or *.json)");
+            }
+            files.forEach(this::addFile);
+        } catch (IOException e) {
+            cannotRead(place.toString(), e);
+        }
+    }
+
+    /** Adds the content of a stream, which the caller closes. */
+    public void add(String name, InputStream input) {
+        Problems problems = problemsOf(name);
+        try {
+            byte[] bytes = input.readNBytes(MAX_FILE_BYTES + 1);
+            if (bytes.length > MAX_FILE_BYTES) {
+                problems.add("too large (expected: up to " + MAX_FILE_MIB + " MiB); split it");
+                return;
+            }
+            List<Node> documents = Yaml.readAll(TextFile.decode(bytes)).stream()
+                    .filter(root -> !(root instanceof ScalarNode scalar
+                            && scalar.getValue().isEmpty()))
+                    .toList();
+            if (documents.isEmpty()) {
+                problems.add("empty " + CONTENT);
+            }
+            documents.forEach(root -> addDocument(name, root, problems));
+        } catch (UnreadableFileException e) {
+            problems.add(e);
+        } catch (IOException e) {
+            cannotRead(name, e);
+        }
+    }
+
+    /** Returns one line for each problem. */
+    public List<String> problems() {
+        return problemsOfFiles.stream()
+                .flatMap(file -> file.lines().stream())
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Returns the comparison with all that was added.
+     *
+     * @throws IllegalStateException if there are {@link #problems}
+     */
+    public Reconciler reconciler(Set<Permit> permits) {
+        if (!problems().isEmpty()) {
+            throw new IllegalStateException("the files are faulty: " + problems());
+        }
+        return new Reconciler(owners, declarations, permits);
+    }
+
+    private void addFile(Path file) {
+        try (InputStream input = Files.newInputStream(file)) {
+            add(file.toString(), input);
+        } catch (IOException e) {
+            cannotRead(file.toString(), e);
+        }
+    }
+
+    private void addDocument(String name, Node root, Problems problems) {
+        if (!(root instanceof MappingNode mapping)) {
+            problems.add(Section.line(root), "not a block " + CONTENT);
+            return;
+        }
+        Section top = new Section(mapping, UnaryOperator.identity(), problems);
+        Stream.of("owner", "instances")
+                .filter(key -> !top.has(key))
+                .forEach(key -> top.addProblem(key, "missing " + CONTENT));
+        Owner owner = top.get("owner", new Owner(""), Owner::ofFile);
+        owners.add(owner);
+        String namespace = top.get("namespace", ServiceName.DEFAULT_NAMESPACE, DeclarationReader::namespace);
+        top.forEachSection("instances", item -> {
+            if (!top.has("namespace") && !item.has("namespace") && !callersNamespace.equals(namespace)) {
+                top.addProblem(
+                        "namespace",
+                        "missing (expected: 'namespace: " + callersNamespace
+                                + "' or 'namespace: default'; --namespace and MUSTER_NAMESPACE do not apply to files)");
+            }
+            new DeclarationReader(item, problems).read(owner, namespace).ifPresent(each -> declare(name, item, each));
+        });
+        top.reportUnknownKeys();
+    }
+
+    private void declare(String name, Section item, Declaration declaration) {
+        InstanceKey key = declaration.fresh().key();
+        String first = places.putIfAbsent(key, name + ":" + item.lineOf("id"));
+        if (first == null) {
+            declarations.add(declaration);
+        } else {
+            item.addProblem("id", key + " is also in " + first + " (expected: each instance once)");
+        }
+    }
+
+    private void cannotRead(String name, IOException cause) {
+        problemsOf(name).add("cannot be read: " + FileProblem.reason(cause));
+    }
+
+    private Problems problemsOf(String name) {
+        Problems problems = new Problems(name);
+        problemsOfFiles.add(problems);
+        return problems;
+    }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.reconcile;
+
+import dev.muster.client.Endpoint;
+import dev.muster.client.ServiceInstance;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckResult;
+import dev.muster.core.Limits;
+import dev.muster.core.Rejection;
+import dev.muster.core.Validation;
+import dev.muster.v1.Instance;
+import dev.muster.v1.RegisterRequest;
+import java.util.Optional;
+
+/** Tells without a request whether a registry of this release accepts an instance, and the result of its check. Stateless. */
+public final class InstanceRules {
+    private static final Validation RULES = Validation.forFeatureLevel(Limits.FEATURE_LEVEL);
+    private static final String LARGEST_RESULT = "x".repeat(CheckResult.MAX_BYTES - CheckResult.METADATA_KEY.length());
+
+    private InstanceRules() {}
+
+    /** Returns the first problem, which begins with its field: {@code id}, {@code endpoints[0].host}, {@code metadata}. */
+    public static Optional<String> problem(ServiceInstance instance) {
+        Optional<String> problem = refusal(instance);
+        if (problem.isPresent() || !instance.metadata().containsKey(Check.METADATA_KEY)) {
+            return problem;
+        }
+        return refusal(instance.metadata(CheckResult.METADATA_KEY, LARGEST_RESULT))
+                .map(text -> text + "; this counts the check, and one entry of " + CheckResult.MAX_BYTES
+                        + " bytes for its result");
+    }
+
+    /** Throws an IllegalArgumentException with the first {@link #problem}. */
+    public static void require(ServiceInstance instance) {
+        Optional<String> problem = problem(instance);
+        if (problem.isPresent()) {
+            throw new IllegalArgumentException(problem.get());
+        }
+    }
+
+    private static Optional<String> refusal(ServiceInstance instance) {
+        Instance.Builder message = Instance.newBuilder()
+                .setZone(instance.zone())
+                .setVersion(instance.version())
+                .putAllMetadata(instance.metadata());
+        message.getKeyBuilder()
+                .setNamespace(instance.namespace())
+                .setService(instance.service())
+                .setId(instance.id());
+        for (Endpoint endpoint : instance.endpoints()) {
+            message.addEndpointsBuilder()
+                    .setName(endpoint.name())
+                    .setProtocol(endpoint.protocol())
+                    .setHost(endpoint.host())
+                    .setPort(endpoint.port());
+        }
+        try {
+            RULES.register(RegisterRequest.newBuilder().setInstance(message).build());
+            return Optional.empty();
+        } catch (Rejection e) {
+            return Optional.of(e.error().getMessage().replaceFirst("^instance\\.(key\\.)?", ""));
+        }
+    }
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.reconcile;
+
+import dev.muster.client.ServiceInstance;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Who maintains an instance. It prevents accidents between writers, and is no permission. Immutable.
+ *
+ * @param text the entry of the metadata, such as {@code file:databases}
+ */
+public record Owner(String text) {
+    public static final String METADATA_KEY = "muster.owner";
+
+    private static final String FILE = "file:";
+    private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,62}");
+
+    /**
+     * Returns the owner that a file names.
+     *
+     * @throws IllegalArgumentException with the expected form, if the name is faulty
+     */
+    public static Owner ofFile(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("1 to 63 of a-z, 0-9, '.', '_', '-', beginning with a letter or digit");
+        }
+        return new Owner(FILE + name);
+    }
+
+    /** Returns the owner of a listed instance, if it has one. */
+    public static Optional<Owner> of(ServiceInstance instance) {
+        return Optional.ofNullable(instance.metadata().get(METADATA_KEY)).map(Owner::new);
+    }
+
+    /** Returns the name of this owner in files; empty if no file can name it. */
+    public Optional<String> nameInFiles() {
+        return text.startsWith(FILE)
+                ? Optional.of(text.substring(FILE.length())).filter(NAME.asMatchPredicate())
+                : Optional.empty();
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.reconcile;
+
+import dev.muster.client.InstanceKey;
+import java.util.List;
+
+/**
+ * The result of a comparison. Immutable.
+ *
+ * @param steps the changes in the order of execution
+ * @param unchanged the number of wanted instances that need no change
+ * @param surplus the instances of the owners that are not wanted, but stay
+ * @param obstacles the reasons why nothing may be written, one line each
+ */
+public record Plan(List<Step> steps, int unchanged, List<InstanceKey> surplus, List<String> obstacles) {
+    /** Copies the lists. */
+    public Plan {
+        steps = List.copyOf(steps);
+        surplus = List.copyOf(surplus);
+        obstacles = List.copyOf(obstacles);
+    }
+
+    public long count(Step.Kind kind) {
+        return steps.stream().filter(step -> step.kind() == kind).count();
+    }
+}

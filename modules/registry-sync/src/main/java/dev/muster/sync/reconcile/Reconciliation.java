@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.reconcile;
+
+import dev.muster.client.Change;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.ServiceInstance;
+import dev.muster.core.name.ServiceName;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * One run of a {@link Reconciler} against the registry. Each batch is atomic, the run is not. A batch is never sent twice: after a
+ * conflict or a lost answer, the run reads and compares again. Not thread-safe.
+ */
+public final class Reconciliation {
+    private static final int MAX_ROUNDS_WITHOUT_PROGRESS = 10;
+    private static final Set<Reason> COMPARE_AGAIN =
+            Set.of(Reason.CONFLICT, Reason.FENCED, Reason.NOT_FOUND, Reason.UNKNOWN_OUTCOME, Reason.UNAVAILABLE);
+
+    private final Reconciler reconciler;
+    private final Catalog catalog;
+    private final Consumer<List<Change>> writer;
+
+    private int confirmed;
+    private boolean inDoubt;
+
+    /** {@code writer} executes one batch, like {@link MusterClient#writeAllDirect}. */
+    public Reconciliation(Reconciler reconciler, Catalog catalog, Consumer<List<Change>> writer) {
+        this.reconciler = reconciler;
+        this.catalog = catalog;
+        this.writer = writer;
+    }
+
+    /** Reads and compares, and writes nothing. */
+    public Plan compare() {
+        Stream<ServiceName> services = reconciler.prunes()
+                ? Stream.concat(reconciler.services(), catalog.services(""))
+                : reconciler.services();
+        return reconciler.plan(catalog.ofServices(services, reconciler::concerns));
+    }
+
+    /**
+     * Writes until the registry has what is wanted.
+     *
+     * @return a plan with obstacles if these have ended the run; otherwise the differences that it has removed
+     * @throws MusterException if the registry refuses or does not answer, or if others keep changing the same instances
+     */
+    public Plan run() {
+        Map<InstanceKey, Step> found = new LinkedHashMap<>();
+        int fewest = Integer.MAX_VALUE;
+        int stalled = 0;
+        while (true) {
+            Plan plan = compare();
+            if (!plan.obstacles().isEmpty()) {
+                return plan;
+            }
+            plan.steps().forEach(step -> found.putIfAbsent(step.key(), step));
+            stalled = plan.steps().size() < fewest ? 0 : stalled + 1;
+            fewest = Math.min(fewest, plan.steps().size());
+            try {
+                write(plan.steps());
+                if (plan.steps().stream().noneMatch(Step::isPartial)) {
+                    int unchanged = plan.unchanged() + kept(plan.steps()) - kept(found.values());
+                    return new Plan(List.copyOf(found.values()), unchanged, plan.surplus(), List.of());
+                }
+            } catch (MusterException e) {
+                inDoubt |= e.fate() != Fate.NOT_APPLIED;
+                if (!COMPARE_AGAIN.contains(e.reason()) || stalled >= MAX_ROUNDS_WITHOUT_PROGRESS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** The number of changes that the registry has confirmed. */
+    public int confirmed() {
+        return confirmed;
+    }
+
+    /** Whether further changes may have been executed. */
+    public boolean isInDoubt() {
+        return inDoubt;
+    }
+
+    private static int kept(Collection<Step> steps) {
+        return (int) steps.stream().filter(step -> step.after().isPresent()).count();
+    }
+
+    private void write(List<Step> steps) {
+        int next = 0;
+        for (List<Change> batch : Batches.split(steps.stream().map(Step::change).toList())) {
+            requireCurrent(steps.subList(next, next + batch.size()));
+            writer.accept(batch);
+            next += batch.size();
+            confirmed += batch.size();
+        }
+    }
+
+    /** Registrations and removals have no expected revision. Without this read, a long run would undo a drain of seconds ago. */
+    private void requireCurrent(List<Step> batch) {
+        List<ServiceInstance> read = batch.stream()
+                .filter(Step::ignoresUpdates)
+                .flatMap(step -> step.before().stream())
+                .toList();
+        if (!catalog.isCurrent(read)) {
+            throw new MusterException(Reason.CONFLICT, Fate.NOT_APPLIED, "another writer changes the same instances");
+        }
+    }
+}

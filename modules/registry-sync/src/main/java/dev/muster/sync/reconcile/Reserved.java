@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.reconcile;
+
+import dev.muster.client.ServiceInstance;
+import dev.muster.config.check.Checkers;
+import dev.muster.core.name.ServiceName;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The names that Muster's own programs use. Stateless. */
+public final class Reserved {
+    private Reserved() {}
+
+    public static boolean isNamespace(String namespace) {
+        return namespace.equals(Checkers.NAMESPACE) || namespace.equals(ServiceName.LOCKS_NAMESPACE);
+    }
+
+    public static boolean isMetadataKey(String key) {
+        return key.startsWith("muster.");
+    }
+
+    /** Returns a new map with the given entries, and with the reserved ones of the instance that they do not replace. */
+    public static Map<String, String> keep(ServiceInstance listed, Map<String, String> given) {
+        Map<String, String> metadata = new TreeMap<>(listed.metadata());
+        metadata.keySet().removeIf(key -> !isMetadataKey(key));
+        metadata.putAll(given);
+        return metadata;
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.reconcile;
+
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.ServiceInstance;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Carries the weight 0 through a registration, which cannot have it. The instance is registered as draining, so that it gets no
+ * request, and an update then restores weight and status. An entry of the metadata has the status meanwhile, so that the next run
+ * completes one that was interrupted. Stateless.
+ */
+final class ZeroWeight {
+    private static final String METADATA_KEY = "muster.zero-weight";
+
+    private ZeroWeight() {}
+
+    /** Returns what to register for this instance. */
+    static ServiceInstance encode(ServiceInstance instance) {
+        return instance.weight() != 0
+                ? instance
+                : instance.weight(1)
+                        .status(InstanceStatus.DRAINING)
+                        .metadata(METADATA_KEY, instance.status().name());
+    }
+
+    /** Returns what a listed instance stands for. Values that somebody has changed meanwhile stay. */
+    static ServiceInstance decode(ServiceInstance listed) {
+        if (!listed.metadata().containsKey(METADATA_KEY)) {
+            return listed;
+        }
+        Map<String, String> metadata = new TreeMap<>(listed.metadata());
+        String stored = metadata.remove(METADATA_KEY);
+        InstanceStatus status = Stream.of(InstanceStatus.values())
+                .filter(each -> listed.status() == InstanceStatus.DRAINING
+                        && each.name().equals(stored))
+                .findFirst()
+                .orElse(listed.status());
+        return listed.metadata(metadata).status(status).weight(listed.weight() == 1 ? 0 : listed.weight());
+    }
+}

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.file;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.client.InstanceKey;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.ServiceInstance;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class InstanceFilesTest {
+    private static final String FILE = """
+            owner: databases
+            instances:
+              - service: Billing-DB
+                id: pg-1
+                version: 16.10
+                metadata: {city: Köln, replica: no, dsn: "${host}"}
+                endpoints:
+                  sql:
+                    port: 5432
+                    host: 10.1.0.5
+                check:
+                  tcp: sql
+                  every: 5s
+            """;
+
+    private static final ServiceInstance DECLARED = ServiceInstance.of(InstanceKey.of("default", "billing-db", "pg-1"))
+            .endpoint("sql", "10.1.0.5", 5432)
+            .version("16.10")
+            .status(InstanceStatus.STARTING)
+            .metadata(Map.of("city", "Köln", "replica", "no", "dsn", "${host}"))
+            .metadata("muster.owner", "file:databases")
+            .metadata("muster.check", "{\"tcp\":\"sql\",\"every\":\"5s\"}");
+
+    @Test
+    void filesOfAllEditorsDeclareTheSame() {
+        assertThat(List.of(
+                        FILE.getBytes(UTF_8),
+                        ("\ufeff" + FILE.replace("\n", "\r\n")).getBytes(UTF_8),
+                        FILE.getBytes(StandardCharsets.UTF_16),
+                        FILE.replace(": ", ":\t").strip().getBytes(UTF_8),
+                        ("---\n" + FILE + "---\n# end\n").getBytes(UTF_8)))
+                .allSatisfy(
+                        bytes -> assertThat(declared(read("default", bytes))).containsExactly(DECLARED));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            owner: databases | owner: Data Bases | owner: Data Bases            | 1
+            owner: databases | zone: a           | owner: missing               | 1
+            id: pg-1         | id: pg 1          | id:                          | 4
+            version: 16.10   | id: pg-2          | id: given twice              | 5
+            version: 16.10   | verson: 1         | verson: unknown              | 5
+            version: 16.10   | status: up        | status: not a part           | 5
+            version: 16.10   | weight: 0         | weight: 0                    | 5
+            version: 16.10   | namespace: locks  | namespace: locks             | 5
+            replica          | muster.owner      | metadata.muster.owner: res   | 6
+            5432             | auto              | endpoints.sql.port: auto     | 9
+            10.1.0.5         | 0.0.0.0           | endpoints.sql.host:          | 10
+            tcp: sql         | tcp: api          | check.tcp:                   | 12
+            tcp: sql         | exec: [/bin/true] | check.exec: checkers run no  | 12
+            every: 5s        | every: 5          | check.every:                 | 13
+            every: 5s        | every: a: b       | not YAML                     | 13
+            """)
+    void problemNamesFileAndLine(String right, String wrong, String start, int line) {
+        assertThat(read(FILE.replace(right, wrong)).problems().get(0))
+                .startsWith(start)
+                .endsWith("[a.yaml:" + line + "]");
+    }
+
+    @Test
+    void onlyAnEmptyListDeclaresNothing() {
+        assertThat(List.of("", "# none\n", "---\n", "owner: a\n", "owner: a\ninstances:\n", "[]"))
+                .allSatisfy(text -> assertThat(read(text).problems()).hasSize(1));
+        assertThat(declared(read("owner: a\ninstances: []"))).isEmpty();
+    }
+
+    @Test
+    void sameInstanceTwiceNamesBothPlaces() {
+        assertThat(read(FILE + "---\n" + FILE.replace("Billing-DB", "billing-db"))
+                        .problems())
+                .containsExactly(
+                        "id: default/billing-db/pg-1 is also in a.yaml:4 (expected: each instance once) [a.yaml:18]");
+    }
+
+    @Test
+    void metadataLeavesRoomForTheResultOfTheCheck() {
+        assertThat(read(FILE.replace("Köln", "x".repeat(3_900))).problems())
+                .singleElement()
+                .asString()
+                .endsWith("for its result [a.yaml:6]");
+    }
+
+    @Test
+    void itemsCanShareValues() {
+        String copies = IntStream.range(0, 60)
+                .mapToObj(i -> "  - {<<: *first, id: copy-" + i + "}\n")
+                .collect(Collectors.joining());
+
+        assertThat(declared(read(FILE.replace("- service", "- &first\n    service") + copies)))
+                .hasSize(61)
+                .allMatch(each -> each.metadata().equals(DECLARED.metadata()));
+    }
+
+    @Test
+    void namespaceOfTheCallerIsNeitherUsedNorIgnoredSilently() {
+        assertThat(read("staging", FILE.getBytes(UTF_8)).problems())
+                .singleElement()
+                .asString()
+                .startsWith("namespace: missing");
+        assertThat(declared(read("staging", (FILE + "namespace: shop").getBytes(UTF_8))))
+                .containsExactly(DECLARED.namespace("shop"));
+    }
+
+    @Test
+    void folderHasItsYamlFilesWithoutThoseOfEditors(@TempDir Path folder) throws IOException {
+        InstanceFiles empty = new InstanceFiles("default");
+        empty.add(folder);
+        assertThat(empty.problems()).singleElement().asString().startsWith("no file to read");
+
+        for (String name : List.of("a.yaml", "b.YML", "c.yaml.txt", ".d.yaml", "e.yaml~", "README.md")) {
+            Files.writeString(folder.resolve(name), FILE.replace("pg-1", name.substring(0, 1)));
+        }
+        InstanceFiles files = new InstanceFiles("default");
+        files.add(folder);
+        assertThat(declared(files)).extracting(ServiceInstance::id).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void exportedTextsAreReadAsTheyWere() {
+        for (String text :
+                List.of("<<", "null", "~", "007", "1e3", " a ", "a: b #c", "'\"\\", "*a", "${A}", "---", "😀é\u00a0")) {
+            ServiceInstance odd = DECLARED.metadata(text, text)
+                    .metadata("empty", "")
+                    .zone(text)
+                    .weight(7);
+            String yaml = Export.yaml(Export.documents(List.of(odd), Assertions::fail));
+
+            assertThat(declared(read(yaml))).as(yaml).containsExactly(odd);
+        }
+    }
+
+    private static InstanceFiles read(String text) {
+        return read("default", text.getBytes(UTF_8));
+    }
+
+    private static InstanceFiles read(String namespace, byte[] bytes) {
+        InstanceFiles files = new InstanceFiles(namespace);
+        files.add("a.yaml", new ByteArrayInputStream(bytes));
+        return files;
+    }
+
+    private static List<ServiceInstance> declared(InstanceFiles files) {
+        return files.reconciler(Set.of()).plan(List.of()).steps().stream()
+                .map(step -> step.after().orElseThrow())
+                .toList();
+    }
+}
