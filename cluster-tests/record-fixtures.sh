@@ -197,6 +197,8 @@ events ls --limit 1000 --service payments
 events ls --limit 1000 --type client --type keyset-issued --type lease-granted --type lease-held --type session-opened
 END
   end TERM "$node"
+  # For "apply" in outputs.txt, which runs on this folder.
+  cp "$recording/instances.yaml" "$work/node"
   pack node node-stopped
 }
 

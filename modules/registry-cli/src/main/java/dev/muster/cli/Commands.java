@@ -17,6 +17,8 @@ import dev.muster.cli.diagnosis.VersionCommand;
 import dev.muster.cli.drill.DrillCommand;
 import dev.muster.cli.events.EventsCommand;
 import dev.muster.cli.events.FailoversCommand;
+import dev.muster.cli.files.ApplyCommand;
+import dev.muster.cli.files.ExportCommand;
 import dev.muster.cli.keeper.KeeperCommand;
 import dev.muster.cli.services.ExplainCommand;
 import dev.muster.cli.services.ServicesCommand;
@@ -46,6 +48,8 @@ final class Commands {
         all.put("doctor", () -> new DoctorCommand(context));
         all.put("debug", () -> new DebugCommand(context));
         all.put("services", () -> new ServicesCommand(context));
+        all.put("apply", () -> new ApplyCommand(context));
+        all.put("export", () -> new ExportCommand(context));
         all.put("keys", () -> new KeysCommand(context));
         all.put("lock", () -> new LockCommand(context));
         all.put("locks", () -> new LocksCommand(context));

@@ -53,7 +53,7 @@ final class ProgramTest {
                         "  version     Prints the version",
                         "  completion  Prints a script");
         for (ExitCode code : ExitCode.values()) {
-            assertThat(run.data()).contains("  " + code.number() + "   " + code.meaning());
+            assertThat(run.data()).contains("  %-2d   %s".formatted(code.number(), code.meaning()));
         }
         assertThat(shell.run()).isEqualTo(run);
     }
@@ -68,6 +68,8 @@ final class ProgramTest {
                 "services deregister",
                 "services update",
                 "services watch",
+                "apply",
+                "export",
                 "events ls",
                 "events tail",
                 "explain",

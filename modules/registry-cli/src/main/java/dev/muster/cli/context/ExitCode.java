@@ -12,7 +12,8 @@ public enum ExitCode {
     IO(6, "the output could not be written"),
     BACKUP(7, "a backup is missing, damaged, or of a newer release"),
     LOCKED(8, "another process holds the lock"),
-    LOCK_LOST(9, "the lock was lost while the command ran; the command was ended");
+    LOCK_LOST(9, "the lock was lost while the command ran; the command was ended"),
+    DIFFERS(10, "a dry run found differences between files and the registry");
 
     private final int number;
     private final String meaning;

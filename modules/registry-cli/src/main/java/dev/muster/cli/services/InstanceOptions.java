@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.services;
 
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ExitCode;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.InvalidCheckException;
+import dev.muster.sync.reconcile.InstanceRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that describe a new instance. Filled by picocli. */
@@ -46,17 +52,51 @@ final class InstanceOptions {
     @Option(
             names = "--status",
             paramLabel = "STATUS",
-            defaultValue = "up",
-            description = "starting, up, draining or down. Default: up")
-    private InstanceStatus status = InstanceStatus.UP;
+            description = "starting, up, draining or down. Default: up, and starting with --check")
+    private @Nullable InstanceStatus status;
+
+    @Option(
+            names = "--check",
+            paramLabel = "KEY=VALUE",
+            description = "A health check that checkers run: tcp=NAME, http=NAME[:/PATH] or grpc=NAME[:SERVICE], with "
+                    + "the name of an endpoint. Repeat it for further keys, such as every=5s.")
+    private Map<String, String> check = new TreeMap<>();
+
+    boolean hasCheck() {
+        return !check.isEmpty();
+    }
 
     /** Returns a copy of the instance with the values of the options. */
     ServiceInstance apply(ServiceInstance instance) {
-        return instance.endpoints(endpoints)
+        ServiceInstance result = instance.endpoints(endpoints)
                 .zone(zone)
                 .weight(weight)
                 .version(version)
-                .metadata(metadata)
-                .status(status);
+                .metadata(metadata);
+        if (hasCheck()) {
+            result = result.metadata(Check.METADATA_KEY, toCheck().toJson()).status(InstanceStatus.STARTING);
+            InstanceRules.require(result);
+        }
+        return status == null ? result : result.status(status);
+    }
+
+    private Check toCheck() {
+        Map<String, String> fields = new TreeMap<>(check);
+        splitShortForm(fields, "http", "path");
+        splitShortForm(fields, "grpc", "service");
+        try {
+            return Check.of(fields)
+                    .requireEndpoint(endpoints.stream().map(Endpoint::name).toList());
+        } catch (InvalidCheckException e) {
+            throw new CliException(ExitCode.INVALID, (e.key().isEmpty() ? "--" : "--check ") + e.getMessage(), e);
+        }
+    }
+
+    /** Moves what follows the name of the endpoint to its own key. A URL stays whole, so that it is refused. */
+    private static void splitShortForm(Map<String, String> fields, String kind, String detail) {
+        String[] parts = fields.getOrDefault(kind, "").split(":", 2);
+        if (parts.length == 2 && !parts[1].startsWith("//") && fields.putIfAbsent(detail, parts[1]) == null) {
+            fields.put(kind, parts[0]);
+        }
     }
 }

@@ -119,6 +119,10 @@ public final class ServicesCommand {
                     @Nullable
                     Duration ttl) {
         ServiceInstance wanted = instance.apply(ServiceInstance.of(key));
+        if (hold && instance.hasCheck()) {
+            throw new CliException(
+                    ExitCode.INVALID, "--check: only without --hold (checkers ignore instances with a lease)");
+        }
         if (hold) {
             Duration sessionTtl = ttl == null ? HeldRegistration.DEFAULT_TTL : ttl;
             return context.withClient(sessionTtl, client -> new HeldRegistration(context, client).run(wanted))
@@ -253,7 +257,10 @@ public final class ServicesCommand {
 
     private int write(Change change, String done) {
         return context.withClient(client -> {
-                    Position position = client.writeDirect(change).position();
+                    WriteResult result = change instanceof Change.Update update
+                            ? MetadataUpdate.write(client, update, context.console()::talk)
+                            : client.writeDirect(change);
+                    Position position = result.position();
                     InstanceKey full = full(change.key());
                     context.output()
                             .result(

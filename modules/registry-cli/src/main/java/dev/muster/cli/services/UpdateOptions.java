@@ -21,10 +21,10 @@ final class UpdateOptions {
             names = "--metadata",
             paramLabel = "KEY=VALUE",
             description = "A metadata entry for clients of the instance. Can be repeated, up to 64 times. Replaces "
-                    + "all existing entries.")
+                    + "all existing entries except muster.*, such as a check.")
     private @Nullable Map<String, String> metadata;
 
-    @Option(names = "--clear-metadata", description = "Removes all metadata entries.")
+    @Option(names = "--clear-metadata", description = "Removes all metadata entries except muster.*.")
     private boolean clearMetadata;
 
     /**

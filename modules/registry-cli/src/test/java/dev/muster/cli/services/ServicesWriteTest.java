@@ -139,6 +139,48 @@ final class ServicesWriteTest {
     }
 
     @Test
+    void instanceWithACheckBeginsAsStarting() {
+        registerWithCheck("http=api:/health?a=b:c", "--check=every=5s");
+
+        assertThat(listed().status()).isEqualTo(InstanceStatus.STARTING);
+        assertThat(listed().metadata())
+                .containsEntry("muster.check", "{\"http\":\"api\",\"path\":\"/health?a=b:c\",\"every\":\"5s\"}");
+    }
+
+    @Test
+    void checkThatNoCheckerWouldRunIsInvalid() {
+        assertThat(registerWithCheck("tcp=sql", "--zone=a").talk()).startsWith("--check tcp: \"sql\" (expected: ");
+        assertThat(registerWithCheck("http=http://h/health", "--zone=a").talk()).contains("not an address");
+        assertThat(registerWithCheck("tcp=api", "--hold").talk()).startsWith("--check: only without --hold");
+    }
+
+    private Run registerWithCheck(String check, String option) {
+        return shell.run(
+                "services", "register", "orders/orders-1", "--endpoint=api=http://h:1", "--check", check, option);
+    }
+
+    @Test
+    void callerThatMayNotReadReplacesAllMetadataWithAWarning() {
+        try (TestRegistry own = TestRegistry.own()) {
+            Shell caller = own.shell();
+            caller.run("services", "register", "db/a", "--endpoint=tcp://h:1");
+            caller.run("access", "set-role", "blind", "register,operate:*/*");
+            caller.run("access", "grant", "script", "blind");
+            caller.environment.put(
+                    "MUSTER_TOKEN",
+                    caller.run("access", "token", "script").data().strip());
+            assertThat(caller.run("access", "restrict").exitCode())
+                    .as(caller.talk::toString)
+                    .isZero();
+
+            Run run = caller.run("services", "update", "db/a", "--metadata", "a=b");
+
+            assertThat(run.exitCode()).isZero();
+            assertThat(run.talk()).contains("without the permission read");
+        }
+    }
+
+    @Test
     void updateOfNothingIsInvalid() {
         Run nothing = shell.run("services", "update", "orders/orders-1");
         assertThat(nothing.exitCode()).isEqualTo(3);

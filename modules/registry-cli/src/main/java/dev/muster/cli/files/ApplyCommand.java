@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.files;
+
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.Output;
+import dev.muster.cli.output.PlanView;
+import dev.muster.client.MusterException;
+import dev.muster.sync.file.InstanceFiles;
+import dev.muster.sync.reconcile.Catalog;
+import dev.muster.sync.reconcile.Plan;
+import dev.muster.sync.reconcile.Reconciler;
+import dev.muster.sync.reconcile.Reconciler.Permit;
+import dev.muster.sync.reconcile.Reconciliation;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code muster apply}: registers the instances that files declare. */
+@Command(
+        name = "apply",
+        header = "Registers and updates the instances that files declare.",
+        customSynopsis = "muster apply [OPTIONS] -f FILE|FOLDER|-",
+        description =
+                "Validates all files first, and writes only differences. Statuses stay as they are. If a run is interrupted, the next one completes it.")
+public final class ApplyCommand implements Callable<Integer> {
+    private static final int MAX_PROBLEMS_SHOWN = 50;
+
+    private final Context context;
+
+    @Option(
+            names = {"-f", "--file"},
+            required = true,
+            paramLabel = "FILE|FOLDER|-",
+            description = "A YAML file, a folder with such files, or - for standard input. Can be repeated.")
+    private List<String> places = new ArrayList<>();
+
+    @Option(
+            names = "--dry-run",
+            description = "Shows the differences and writes nothing. Exits with 10 if there are any.")
+    private boolean dryRun;
+
+    @Option(names = "--prune", description = "Removes the instances of the files' owners that no given file has.")
+    private boolean prune;
+
+    @Option(names = "--yes", description = "With --prune: allows removing more than half of an owner's instances.")
+    private boolean yes;
+
+    @Option(
+            names = "--adopt",
+            description = "Takes over instances of another owner or of none, unless they have a lease.")
+    private boolean adopt;
+
+    public ApplyCommand(Context context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        Reconciler reconciler = read().reconciler(permits());
+        return context.withClient(client -> {
+                    Reconciliation run = new Reconciliation(reconciler, new Catalog(client), client::writeAllDirect);
+                    Plan plan = dryRun ? run.compare() : write(run);
+                    if (dryRun || plan.obstacles().isEmpty()) {
+                        show(plan);
+                    }
+                    failIfAny(plan.obstacles(), ExitCode.REFUSED, progress(run));
+                    return dryRun && !plan.steps().isEmpty() ? ExitCode.DIFFERS : ExitCode.OK;
+                })
+                .number();
+    }
+
+    private InstanceFiles read() {
+        InstanceFiles files = new InstanceFiles(context.settings().namespaceOrDefault());
+        for (String place : places) {
+            switch (place) {
+                // An unset variable of a script must not stand for the working directory.
+                case "" -> throw new CliException(ExitCode.INVALID, "--file: empty (expected: a file, a folder or -)");
+                case "-" -> files.add("standard input", System.in);
+                default -> files.add(Path.of(place));
+            }
+        }
+        failIfAny(files.problems(), ExitCode.INVALID, "nothing was written");
+        return files;
+    }
+
+    private Set<Permit> permits() {
+        Set<Permit> permits = EnumSet.noneOf(Permit.class);
+        if (adopt) {
+            permits.add(Permit.ADOPT);
+        }
+        if (prune) {
+            permits.add(Permit.PRUNE);
+        }
+        if (yes) {
+            permits.add(Permit.PRUNE_MOST);
+        }
+        return permits;
+    }
+
+    private Plan write(Reconciliation run) {
+        try {
+            return run.run();
+        } catch (MusterException e) {
+            context.output().talk(progress(run));
+            if (e.reason() == MusterException.Reason.UNSUPPORTED) {
+                context.output().talk("files need feature level 3: see 'muster upgrade plan'");
+            }
+            throw e;
+        }
+    }
+
+    private static String progress(Reconciliation run) {
+        return run.confirmed() == 0 && !run.isInDoubt()
+                ? "nothing was written"
+                : "changes written: " + run.confirmed() + (run.isInDoubt() ? ", and perhaps more" : "")
+                        + "; repeat the command to complete them";
+    }
+
+    private void show(Plan plan) {
+        Output output = context.output();
+        output.list(PlanView.COLUMNS, plan.steps(), () -> PlanView.document(plan, dryRun));
+        output.talk(PlanView.summary(plan, dryRun));
+        if (!plan.surplus().isEmpty()) {
+            int more = plan.surplus().size() - 1;
+            output.talk("listed, but not in these files: " + plan.surplus().get(0)
+                    + (more == 0 ? "" : " and " + more + " more") + "; see --prune --dry-run");
+        }
+    }
+
+    private void failIfAny(List<String> problems, ExitCode code, String outcome) {
+        if (!problems.isEmpty()) {
+            problems.stream().limit(MAX_PROBLEMS_SHOWN).forEach(context.console()::talk);
+            int hidden = problems.size() - MAX_PROBLEMS_SHOWN;
+            throw new CliException(code, (hidden > 0 ? "and " + hidden + " more; " : "") + outcome);
+        }
+    }
+}

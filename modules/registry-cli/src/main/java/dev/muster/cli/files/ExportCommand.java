@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.files;
+
+import com.google.gson.Gson;
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.Format;
+import dev.muster.cli.output.Output;
+import dev.muster.client.ServiceInstance;
+import dev.muster.sync.file.Export;
+import dev.muster.sync.reconcile.Catalog;
+import dev.muster.sync.reconcile.Owner;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code muster export}: prints instances as a file for {@code muster apply}. */
+@Command(
+        name = "export",
+        header = "Prints the instances without a lease as a file for apply.",
+        description =
+                "Prints one YAML document for each owner, without statuses and results of checks. Includes all namespaces, unless --namespace is given.")
+public final class ExportCommand implements Callable<Integer> {
+    private final Context context;
+
+    @Option(names = "--owner", paramLabel = "NAME", description = "Only the instances of this owner.")
+    private @Nullable String owner;
+
+    public ExportCommand(Context context) {
+        this.context = context;
+    }
+
+    @Override
+    public Integer call() {
+        Predicate<ServiceInstance> selected = ofOwner().and(Export::includes);
+        List<ServiceInstance> instances = context.callWithClient(
+                client -> new Catalog(client).instances(context.settings().namespace(), selected));
+        Output output = context.output();
+        List<Map<String, Object>> documents = Export.documents(instances, line -> output.talk("warning: " + line));
+        if (context.settings().format() == Format.JSON) {
+            output.document(
+                    new Gson().toJsonTree(Map.of("documents", documents)).getAsJsonObject());
+        } else if (documents.isEmpty()) {
+            output.talk("there are no instances " + (owner == null ? "without a lease" : "of the owner " + owner));
+        } else {
+            context.console().data(Export.yaml(documents).stripTrailing());
+        }
+        return ExitCode.OK.number();
+    }
+
+    private Predicate<ServiceInstance> ofOwner() {
+        if (owner == null) {
+            return any -> true;
+        }
+        try {
+            Optional<Owner> wanted = Optional.of(Owner.ofFile(owner));
+            return instance -> Owner.of(instance).equals(wanted);
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.INVALID, "--owner: " + owner + " (expected: " + e.getMessage() + ")", e);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.output;
+
+import com.google.gson.JsonObject;
+import dev.muster.client.ServiceInstance;
+import dev.muster.sync.reconcile.Plan;
+import dev.muster.sync.reconcile.Reserved;
+import dev.muster.sync.reconcile.Step;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats the differences between files and the registry as table rows and JSON. Stateless. */
+public final class PlanView {
+    public static final Columns<Step> COLUMNS = Columns.<Step>none()
+            .text("ACTION", PlanView::action)
+            .text("INSTANCE", step -> step.key().toString())
+            .text("DETAILS", PlanView::details);
+
+    private static final String NONE = "(none)";
+
+    private PlanView() {}
+
+    public static String summary(Plan plan, boolean dryRun) {
+        return plan.count(Step.Kind.ADD) + (dryRun ? " to add, " : " added, ")
+                + plan.count(Step.Kind.CHANGE) + (dryRun ? " to change, " : " changed, ")
+                + plan.count(Step.Kind.REMOVE) + (dryRun ? " to remove, " : " removed, ")
+                + plan.unchanged() + " unchanged";
+    }
+
+    public static JsonObject document(Plan plan, boolean dryRun) {
+        return new JsonFields()
+                .flag("dryRun", dryRun)
+                .array("changes", plan.steps().stream().map(PlanView::json).toList())
+                .number("unchanged", plan.unchanged())
+                .toObject();
+    }
+
+    private static JsonObject json(Step step) {
+        return InstanceView.key(step.key())
+                .text("action", action(step))
+                .pairs("before", differing(step.before(), step.after()))
+                .pairs("after", differing(step.after(), step.before()))
+                .toObject();
+    }
+
+    private static String action(Step step) {
+        return step.kind().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String details(Step step) {
+        if (step.kind() != Step.Kind.CHANGE) {
+            return endpoints(step.after().or(step::before).orElseThrow());
+        }
+        Map<String, String> before = differing(step.before(), step.after());
+        Map<String, String> after = differing(step.after(), step.before());
+        return Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .distinct()
+                .sorted()
+                .map(name -> name + ": " + before.getOrDefault(name, NONE) + " -> " + after.getOrDefault(name, NONE))
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Returns the values of one side that the other does not have. */
+    private static Map<String, String> differing(Optional<ServiceInstance> side, Optional<ServiceInstance> other) {
+        Map<String, String> values = side.map(PlanView::values).orElseGet(TreeMap::new);
+        other.ifPresent(instance -> values(instance).forEach(values::remove));
+        return values;
+    }
+
+    private static Map<String, String> values(ServiceInstance instance) {
+        Map<String, String> values = new TreeMap<>();
+        values.put("endpoints", endpoints(instance));
+        values.put("zone", instance.zone());
+        values.put("version", instance.version());
+        values.put("weight", Integer.toString(instance.weight()));
+        values.put("status", instance.status().name().toLowerCase(Locale.ROOT));
+        values.values().removeIf(String::isEmpty);
+        instance.metadata()
+                .forEach((key, value) -> values.put(Reserved.isMetadataKey(key) ? key : "metadata." + key, value));
+        return values;
+    }
+
+    private static String endpoints(ServiceInstance instance) {
+        return instance.endpoints().stream()
+                .map(each -> each.name() + "=" + each.protocol() + "://" + each.address())
+                .collect(Collectors.joining(" "));
+    }
+}

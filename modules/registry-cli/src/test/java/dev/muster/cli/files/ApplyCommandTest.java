@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.cli.Shell;
+import dev.muster.cli.Shell.Run;
+import dev.muster.cli.TestRegistry;
+import dev.muster.client.Change;
+import dev.muster.client.EventQuery;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.InstanceUpdate;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.Position;
+import dev.muster.client.ServiceInstance;
+import dev.muster.config.check.CheckProblem;
+import dev.muster.config.check.CheckResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ApplyCommandTest {
+    private static final String CHECK = "check: {tcp: sql}";
+    private static final String RESULT =
+            CheckResult.of(CheckProblem.TIMEOUT, "alpha").toJson();
+
+    @RegisterExtension
+    final TestRegistry registry = TestRegistry.shared();
+
+    private final Shell shell = registry.shell();
+    private final String owner = registry.namespace;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void secondApplyMakesNoRevisionAndNoEvent() throws IOException {
+        try (TestRegistry quiet = TestRegistry.own()) {
+            String file = write(owner, item("a", CHECK), item("b", "weight: 5")).toString();
+            assertThat(quiet.shell().run("apply", "-f", file).talk()).startsWith("2 added");
+            Position position = quiet.client.lookup("db").position();
+            long events = quiet.client.events().list(EventQuery.all()).count();
+
+            assertThat(quiet.shell().run("apply", "-f", file, "--prune"))
+                    .isEqualTo(new Run(0, "", "0 added, 0 changed, 0 removed, 2 unchanged\n"));
+
+            assertThat(quiet.client.lookup("db").position()).isEqualTo(position);
+            assertThat(quiet.client.events().list(EventQuery.all()).count()).isEqualTo(events);
+        }
+    }
+
+    @Test
+    void dryRunShowsTheDifferencesAndWritesNothing() throws IOException {
+        declare(item("a", "version: 1"), item("b", ""));
+        List<ServiceInstance> before = listed();
+        assertThat(apply(folder, "--dry-run").exitCode()).isZero();
+
+        Run run = apply(write(owner, item("a", "version: 2"), item("c", "")), "--dry-run", "--prune", "-w", "simple");
+
+        assertThat(run.exitCode()).isEqualTo(10);
+        assertThat(run.data().replace(registry.namespace, "").lines())
+                .containsExactly(
+                        "add\t/db/c\tsql=sql://10.1.0.5:5432",
+                        "change\t/db/a\tversion: 1 -> 2",
+                        "remove\t/db/b\tsql=sql://10.1.0.5:5432");
+        assertThat(listed()).isEqualTo(before);
+    }
+
+    @Test
+    void exportDiffersOnlyInOwners() throws IOException {
+        declare(item("a", CHECK + ", zone: z, weight: 7"));
+        setResult(InstanceStatus.DOWN);
+        registry.client.register(instance("leased"));
+        registry.client.writeDirect(Change.register(instance("b")
+                .endpoint("api", "fd00::1", 80)
+                .metadata("muster.check", "{ \"tcp\": \"sql\", \"every\": \"10s\" }")));
+
+        String exported = shell.run("export").data();
+        Run run = apply(Files.writeString(folder.resolve("export"), exported), "--dry-run", "--adopt", "-w", "simple");
+
+        assertThat(exported).contains("weight: 7").doesNotContain("leased", "status", "alpha");
+        assertThat(run.data())
+                .isEqualTo("change\t" + registry.namespace + "/db/b\tmuster.owner: (none) -> file:exported\n");
+        assertThat(shell.run("export", "--owner", owner).data())
+                .contains("id: a")
+                .doesNotContain("id: b");
+    }
+
+    @Test
+    void drainWeightAndResultSurviveOtherMetadataAndAnotherVersion() throws IOException {
+        declare(item("a", CHECK));
+        setResult(InstanceStatus.DRAINING);
+        shell.run("services", "update", "db/a", "--weight", "7");
+        ServiceInstance before = first();
+
+        declare(item("a", CHECK + ", metadata: {k: v}"));
+        declare(item("a", CHECK + ", metadata: {k: v}, version: 2"));
+
+        assertThat(first().listing(before.listing()))
+                .isEqualTo(before.metadata("k", "v").version("2"));
+        assertThat(first().listing().incarnation()).isEqualTo(before.listing().incarnation());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            10.1.0.5          | 10.1.0.6                      | UP       | STARTING | false
+            10.1.0.5          | 10.1.0.6                      | DRAINING | DRAINING | false
+            5432}             | 5432}, ui: {host: h, port: 1} | UP       | UP       | true
+            tcp: sql          | tcp: sql, every: 1s           | DOWN     | DOWN     | true
+            check: {tcp: sql} | ''                            | DOWN     | UP       | false
+            """)
+    void verdictEndsWithItsAddressOrItsCheck(
+            String from, String to, InstanceStatus before, InstanceStatus after, boolean hasResult) throws IOException {
+        declare(item("a", CHECK));
+        setResult(before);
+
+        declare(item("a", CHECK).replace(from, to));
+
+        assertThat(first().status()).isEqualTo(after);
+        assertThat(first().metadata().containsValue(RESULT)).isEqualTo(hasResult);
+    }
+
+    @Test
+    void errorInTheLastFileWritesNothing() throws IOException {
+        write(owner, item("a", ""));
+        Path last = write("z", item("b", ""), item("c", "weight: heavy"));
+
+        assertThat(apply(folder))
+                .isEqualTo(new Run(
+                        3,
+                        "",
+                        "weight: heavy (expected: a number from 1 to 65535) [" + last + ":5]\nnothing was written\n"));
+        assertThat(listed()).isEmpty();
+    }
+
+    @Test
+    void ownersTouchNeitherEachOtherNorALeasedInstance() throws IOException {
+        apply(write(owner + "-other", item("a", "")));
+        registry.client.register(instance("leased").metadata("muster.owner", "file:" + owner));
+        List<ServiceInstance> others = listed();
+        declare(item("b", ""));
+
+        Run conflict = apply(write(owner, item("c", ""), item("a", "")));
+        assertThat(conflict.exitCode()).isEqualTo(4);
+        assertThat(conflict.talk()).contains("belongs to file:" + owner + "-other", "nothing was written");
+        assertThat(apply(write(owner, item("leased", "")), "--adopt").talk()).contains("with a lease");
+        assertThat(apply(write(owner), "--prune").talk()).contains("1 removed");
+        assertThat(listed()).isEqualTo(others);
+
+        apply(write(owner, item("a", "")), "--adopt");
+        assertThat(first().metadata()).containsEntry("muster.owner", "file:" + owner);
+    }
+
+    @Test
+    void onlyPruneRemovesAndMoreThanHalfNeedsYes() throws IOException {
+        declare(item("a", ""), item("b", ""), item("c", ""), item("d", ""));
+        assertThat(apply(write(owner, item("a", ""), item("b", "")), "--prune", "--dry-run")
+                        .exitCode())
+                .isEqualTo(10);
+        Path one = write(owner, item("a", ""));
+
+        assertThat(apply(one).talk()).contains("/db/b and 2 more");
+        assertThat(apply(one, "--prune").talk()).contains("removes 3 of its 4 instances");
+        assertThat(listed()).hasSize(4);
+
+        apply(one, "--prune", "--yes");
+        assertThat(listed()).extracting(ServiceInstance::id).containsExactly("a");
+    }
+
+    @Test
+    void updatesOfMetadataKeepCheckResultAndOwner() throws IOException {
+        declare(item("a", CHECK + ", metadata: {old: v}"));
+        setResult(InstanceStatus.DOWN);
+
+        shell.run("services", "update", "db/a", "--metadata", "new=v");
+        assertThat(first().metadata()).containsOnlyKeys("new", "muster.owner", "muster.check", "muster.check.result");
+
+        shell.run("services", "update", "db/a", "--clear-metadata");
+        assertThat(first().metadata()).containsOnlyKeys("muster.owner", "muster.check", "muster.check.result");
+    }
+
+    private static String item(String id, String more) {
+        return "{service: DB, id: " + id + ", endpoints: {sql: {host: 10.1.0.5, port: 5432}}, " + more + "}";
+    }
+
+    private static ServiceInstance instance(String id) {
+        return ServiceInstance.of("db", id).endpoint("sql", "10.1.0.9", 5432);
+    }
+
+    private Path write(String name, String... items) throws IOException {
+        return Files.writeString(
+                folder.resolve(name + ".yaml"),
+                "owner: %s\nnamespace: %s\ninstances: [\n %s]"
+                        .formatted(name, registry.namespace, String.join(",\n ", items)));
+    }
+
+    private void declare(String... items) throws IOException {
+        Run run = apply(write(owner, items));
+        assertThat(run.exitCode()).as(run.talk()).isZero();
+    }
+
+    private Run apply(Path place, String... options) {
+        return shell.run(Stream.concat(Stream.of("apply", "-f", place.toString()), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private void setResult(InstanceStatus status) {
+        ServiceInstance failed = first().metadata(CheckResult.METADATA_KEY, RESULT);
+        registry.client.writeDirect(
+                Change.update(failed.key(), InstanceUpdate.none().status(status).metadata(failed.metadata())));
+    }
+
+    private ServiceInstance first() {
+        return listed().get(0);
+    }
+
+    private List<ServiceInstance> listed() {
+        return registry.client.lookup(LookupQuery.of("db").withNotServing()).instances();
+    }
+}
