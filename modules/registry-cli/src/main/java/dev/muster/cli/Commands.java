@@ -4,6 +4,7 @@ package dev.muster.cli;
 import dev.muster.cli.access.AccessCommand;
 import dev.muster.cli.access.TlsCommand;
 import dev.muster.cli.backup.BackupCommand;
+import dev.muster.cli.checker.CheckerCommand;
 import dev.muster.cli.cluster.HashCommand;
 import dev.muster.cli.cluster.LeaderCommand;
 import dev.muster.cli.cluster.MembersCommand;
@@ -69,6 +70,7 @@ final class Commands {
         all.put("bench", () -> new BenchCommand(context));
         all.put("drill", () -> new DrillCommand(context));
         all.put("keeper", () -> new KeeperCommand(context));
+        all.put("checker", () -> new CheckerCommand(context));
         all.put("server", ServerCommand::new);
         all.put("recover", RecoverCommand::new);
         all.put("archive", ArchiveCommand::new);

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.checker;
+
+import dev.muster.client.Change;
+import dev.muster.client.Endpoint;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceView;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckProblem;
+import dev.muster.config.check.CheckResult;
+import dev.muster.config.check.InvalidCheckException;
+import dev.muster.sync.probe.Outcome;
+import dev.muster.sync.probe.Target;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one check: waits, probes, and writes what the {@link Situation} decides. Each write directly follows a probe, so nothing old is
+ * ever written. Every checker of the group has a cycle for the check, also one without a role, so that a successor knows the past of
+ * the instance. Confined to the loop.
+ */
+final class CheckCycle implements Runnable {
+    private static final long REPEAT_MILLIS = 1_000;
+    /** The first probes of instances that are up are spread over at most this time. */
+    private static final long SPREAD_MILLIS = 10_000;
+
+    private final CheckContext context;
+    private final ServiceView view;
+    /** Null if the check is invalid. */
+    private final @Nullable Target target;
+
+    private final long phase;
+    private Listed listed;
+    private Roles roles;
+    private Evidence evidence = Evidence.NONE;
+    private long askedSince;
+    /** Whether a probe or a write is under way. */
+    private boolean isBusy;
+    /** Whether another probe has become due meanwhile. */
+    private boolean isDue;
+
+    CheckCycle(CheckContext context, ServiceView view, ServiceInstance instance) {
+        this.context = context;
+        this.view = view;
+        this.target = target(instance, context.log());
+        this.phase = Group.hash(instance.key().toString()) >>> 1;
+        this.listed = Listed.of(instance, context.now());
+        this.roles = Roles.NONE;
+    }
+
+    private static @Nullable Target target(ServiceInstance instance, CheckerLog log) {
+        try {
+            Check check = Check.parse(declaration(instance)).requireEndpoint(instance.endpoints().stream().map(Endpoint::name).toList());
+            return new Target(check, instance.endpoint(check.endpoint()));
+        } catch (InvalidCheckException e) {
+            log.tell("the check of " + instance.key() + " is invalid: " + e.getMessage());
+            return null;
+        }
+    }
+
+    private static String declaration(ServiceInstance instance) {
+        return instance.metadata().getOrDefault(Check.METADATA_KEY, "");
+    }
+
+    /** Takes a newer form of the instance. Returns false if that needs a new cycle, because the probes so far say nothing about it. */
+    boolean update(ServiceInstance next) {
+        Listed before = listed;
+        ServiceInstance known = before.instance();
+        if (next.listing().modifyRevision() == known.listing().modifyRevision()) {
+            return true;
+        }
+        if (next.listing().incarnation() != known.listing().incarnation() || next.listing().lease() != 0
+                || !next.endpoints().equals(known.endpoints()) || !declaration(next).equals(declaration(known))) {
+            return false;
+        }
+        listed = before.with(next, context.now());
+        if (listed.status() != before.status() || !hasDuty()) {
+            evidence = Evidence.NONE;
+        }
+        if (listed.status() != before.status() || !listed.result().equals(before.result())) {
+            askedSince = context.now();
+            planFirstProbe();
+        }
+        return true;
+    }
+
+    /** Takes the roles from the group as it is now. */
+    void assign() {
+        setRoles(context.membership().roles(listed.instance().key()));
+    }
+
+    void end() {
+        setRoles(Roles.NONE);
+    }
+
+    private void setRoles(Roles next) {
+        if (next.equals(roles)) {
+            return;
+        }
+        if (target != null && next.isFirst() && !roles.isFirst()) {
+            context.guard().add(target.endpoint().host());
+        } else if (target != null && roles.isFirst() && !next.isFirst()) {
+            context.guard().remove(target.endpoint().host());
+        }
+        roles = next;
+        askedSince = context.now();
+        if (!hasDuty()) {
+            evidence = Evidence.NONE;
+        }
+        planFirstProbe();
+    }
+
+    private boolean hasDuty() {
+        return roles.isFirst() || (roles.isSecond() && target != null && listed.silence().isPresent());
+    }
+
+    /** Probes at once if somebody waits for it: a new instance, or the first checker. */
+    private void planFirstProbe() {
+        long now = context.now();
+        boolean isOpen = listed.status() == InstanceStatus.STARTING || (listed.status() == InstanceStatus.UP && listed.result().isPresent());
+        probeBy(isOpen && (roles.isSecond() || evidence.repeats() == 0) ? now : nextTurn(now, Math.min(everyMillis(), SPREAD_MILLIS)));
+    }
+
+    private void probeBy(long time) {
+        if (hasDuty()) {
+            context.agenda().runBy(time, this);
+        } else {
+            context.agenda().cancel(this);
+        }
+    }
+
+    /** Each check has its own moment in the interval, so that checks that began together do not stay together. */
+    private long nextTurn(long after, long interval) {
+        return after + interval - Math.floorMod(after - phase, interval);
+    }
+
+    private long everyMillis() {
+        return target == null ? SPREAD_MILLIS : target.check().every().toMillis();
+    }
+
+    /** Begins a probe. */
+    @Override
+    public void run() {
+        isDue = isBusy;
+        if (isBusy || !mayWrite()) {
+            return;
+        }
+        long begun = context.now();
+        probeBy(nextTurn(begun, everyMillis()));
+        Target valid = target;
+        if (valid == null) {
+            listed.notRun(CheckProblem.INVALID, roles.self()).ifPresent(this::write);
+        } else {
+            isBusy = true;
+            context.probes().submit(valid, listed.isDown(), outcome -> probed(valid, outcome, begun));
+        }
+    }
+
+    /** Without the registry, forgets all probes and looks again soon. */
+    private boolean mayWrite() {
+        boolean may = hasDuty() && context.membership().knows(view);
+        if (!may) {
+            evidence = Evidence.NONE;
+            probeBy(context.now() + REPEAT_MILLIS);
+        }
+        return may;
+    }
+
+    private void probed(Target probed, Outcome outcome, long begun) {
+        becomeIdle();
+        long now = context.now();
+        if (outcome instanceof Outcome.Unknown unknown) {
+            context.log().warn(CheckerLog.Topic.PROBE, "a probe of " + listed.instance().key() + " has no result: " + unknown.reason());
+            probeBy(now + REPEAT_MILLIS);
+        } else if (mayWrite()) {
+            evidence = evidence.with(outcome instanceof Outcome.Failed failed ? Optional.of(failed.problem()) : Optional.empty(), now);
+            if (evidence.failuresInARow() == 1 && !listed.isDown()) {
+                // Not sooner either, so that one short fault does not count twice.
+                context.agenda().cancel(this);
+                probeBy(begun + REPEAT_MILLIS);
+            }
+            decide(probed, now);
+        }
+    }
+
+    private void decide(Target probed, long now) {
+        String host = probed.endpoint().host();
+        if (evidence.problem().map(CheckProblem::isAnswer).orElse(true)) {
+            context.guard().answered(host);
+        } else if (roles.isFirst() && evidence.failuresInARow() == 1 && listed.status() == InstanceStatus.UP) {
+            context.guard().fellSilent(host, now);
+        }
+        long asked = Math.max(askedSince, context.membership().since());
+        Decision decision = new Situation(probed.check(), listed, roles, evidence, asked, context.guard().heldUntil(host), now).decide();
+        probeBy(decision.probeBy());
+        decision.change().ifPresent(this::write);
+    }
+
+    private void write(Change change) {
+        if (!listed.hasRoomForResult()) {
+            context.log().warn(CheckerLog.Topic.METADATA, "the metadata of " + change.key() + " has no room for a result (expected: one free entry and "
+                    + CheckResult.MAX_BYTES + " bytes); its status has no reason and no confirmation");
+        }
+        isBusy = true;
+        context.writer().write(change, end -> {
+            becomeIdle();
+            if (end == ResultWriter.End.RETRY) {
+                probeBy(context.now() + REPEAT_MILLIS);
+            }
+        });
+    }
+
+    private void becomeIdle() {
+        isBusy = false;
+        if (isDue) {
+            probeBy(context.now());
+        }
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.checker;
+
+import dev.muster.client.Change;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.ServiceInstance;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckProblem;
+import dev.muster.config.check.CheckResult;
+import java.util.Optional;
+
+/**
+ * All that a checker knows about a check when a probe has ended, and the rules for what it then writes. Immutable.
+ *
+ * @param check the declaration
+ * @param listed what the registry says
+ * @param roles who runs the check
+ * @param evidence the probes of this checker
+ * @param askedSince since when the second checker can have known the listed result
+ * @param heldUntil until when the silence of this host is not believed
+ * @param now the time
+ */
+record Situation(Check check, Listed listed, Roles roles, Evidence evidence, long askedSince, long heldUntil, long now) {
+    private static final long SECOND_OPINION_MILLIS = 30_000;
+    private static final long STEADY_MILLIS = 60_000;
+
+    Decision decide() {
+        if (roles.isFirst()) {
+            return evidence.problem().map(this::firstFails).orElseGet(this::firstPasses);
+        }
+        return listed.silence()
+                .filter(any -> roles.isSecond())
+                .map(silence -> evidence.problem().isPresent() ? secondFails(silence) : secondPasses(silence))
+                .orElse(Decision.NOTHING);
+    }
+
+    private Decision firstPasses() {
+        return up(listed.status() == InstanceStatus.STARTING ? 1 : check.passes(), STEADY_MILLIS, Optional.empty());
+    }
+
+    /** Takes one probe longer than the first checker, so that a normal recovery is a single write. */
+    private Decision secondPasses(CheckResult silence) {
+        // The result is its own if it was the first checker before.
+        boolean isOwn = silence.seenBy().equals(roles.self());
+        return up(listed.isDown() ? check.passes() + 1 : 1, STEADY_MILLIS + check.every().toMillis(), isOwn ? Optional.empty() : Optional.of(silence.overruled(roles.self())));
+    }
+
+    private Decision up(int passes, long steadyMillis, Optional<CheckResult> result) {
+        if (evidence.repeats() < passes) {
+            return Decision.NOTHING;
+        }
+        if (listed.isFlapping() && now < evidence.since() + steadyMillis) {
+            return Decision.waitUntil(evidence.since() + steadyMillis);
+        }
+        return Decision.of(listed.update(InstanceStatus.UP, result));
+    }
+
+    private Decision secondFails(CheckResult silence) {
+        boolean isSure = evidence.failuresInARow() >= 2 && (!silence.reachedBy().equals(roles.self()) || evidence.reachesThreshold(check));
+        return isSure && !listed.isDown() && silence.seenBy().equals(roles.first())
+                ? write(InstanceStatus.DOWN, silence.confirmed(roles.self()))
+                : Decision.NOTHING;
+    }
+
+    private Decision firstFails(CheckProblem problem) {
+        if (problem.isNotRun()) {
+            return Decision.of(listed.notRun(problem, roles.self()));
+        }
+        if (!evidence.reachesThreshold(check)) {
+            return Decision.NOTHING;
+        }
+        if (problem.needsConfirmation() && now < heldUntil) {
+            return Decision.waitUntil(heldUntil);
+        }
+        CheckResult own = CheckResult.of(problem, roles.self());
+        return switch (listed.status()) {
+            case DOWN -> staysDown(own);
+            case DRAINING -> Decision.of(newReason(own));
+            // Without room for a result, the second checker cannot be asked.
+            case UP, STARTING -> problem.isAnswer() || !listed.hasRoomForResult() ? write(InstanceStatus.DOWN, own) : askSecond(own);
+        };
+    }
+
+    private Decision askSecond(CheckResult own) {
+        String reachedBy = listed.silence().map(CheckResult::reachedBy).orElse("");
+        if (roles.second().isEmpty() && (reachedBy.isEmpty() || reachedBy.equals(roles.self()))) {
+            return write(InstanceStatus.DOWN, own);
+        }
+        if (listed.silence().filter(silence -> silence.seenBy().equals(roles.self())).isEmpty()) {
+            return new Decision(listed.update(listed.status(), Optional.of(own)), now + SECOND_OPINION_MILLIS);
+        }
+        if (reachedBy.equals(roles.second())) {
+            return Decision.NOTHING;
+        }
+        long end = askedSince + SECOND_OPINION_MILLIS;
+        return now < end ? Decision.waitUntil(end) : write(InstanceStatus.DOWN, own);
+    }
+
+    private Decision staysDown(CheckResult own) {
+        long removal = check.removeAfter().map(time -> listed.statusSince() + time.toMillis()).orElse(Long.MAX_VALUE);
+        ServiceInstance instance = listed.instance();
+        return now < removal
+                ? new Decision(newReason(own), removal)
+                : Decision.of(Optional.of(new Change.Deregister(instance.key(), instance.listing().incarnation())));
+    }
+
+    /** Another problem has to repeat itself, so that a target that fails in changing ways causes few writes. */
+    private Optional<Change> newReason(CheckResult own) {
+        boolean isNew = listed.result().map(old -> !old.problem().equals(own.problem()) && evidence.repeats() >= 2).orElse(true);
+        return isNew ? listed.update(listed.status(), Optional.of(own)) : Optional.empty();
+    }
+
+    private Decision write(InstanceStatus status, CheckResult result) {
+        return Decision.of(listed.update(status, Optional.of(result)));
+    }
+}

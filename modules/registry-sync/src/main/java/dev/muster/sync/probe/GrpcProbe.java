@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.probe;
+
+import com.google.protobuf.Int32Value;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.StringValue;
+import dev.muster.config.check.CheckProblem;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2DataFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ChannelDuplexHandler;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2DataFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameCodec;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameStream;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ResetFrame;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the standard health service of gRPC. A channel of gRPC would make connections of its own, so this class uses HTTP/2 directly.
+ * Both messages have one field, and are encoded like the wrappers of a text and of a number. Confined to the event loop.
+ */
+final class GrpcProbe extends Http2ChannelDuplexHandler {
+    private static final int SERVING = 1;
+    /** A flag for compression, and the length. */
+    private static final int PREFIX_BYTES = 5;
+
+    private static final int MAX_RESPONSE_BYTES = 1_024;
+
+    private final Target target;
+    private final Connection connection;
+    private final ByteBuffer response = ByteBuffer.allocate(MAX_RESPONSE_BYTES);
+
+    GrpcProbe(Target target, Connection connection) {
+        this.target = target;
+        this.connection = connection;
+    }
+
+    static Http2FrameCodec newCodec() {
+        return Http2FrameCodecBuilder.forClient().initialSettings(Http2Settings.defaultSettings().pushEnabled(false)).build();
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        Http2Headers headers = new DefaultHttp2Headers()
+                .method("POST")
+                .scheme(target.usesTls() ? "https" : "http")
+                .authority(target.authority())
+                .path("/grpc.health.v1.Health/Check")
+                .add("content-type", "application/grpc")
+                .add("te", "trailers")
+                .add("user-agent", Connection.USER_AGENT);
+        byte[] request = StringValue.of(target.check().service()).toByteArray();
+        ByteBuf message = context.alloc().buffer().writeByte(0).writeInt(request.length).writeBytes(request);
+        Http2FrameStream stream = newStream();
+        var unusedHeaders = context.write(new DefaultHttp2HeadersFrame(headers).stream(stream));
+        var unusedData = context.writeAndFlush(new DefaultHttp2DataFrame(message, true).stream(stream));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object frame) {
+        try {
+            if (frame instanceof Http2HeadersFrame trailers && trailers.isEndStream()) {
+                connection.end(outcome(trailers.headers().get("grpc-status")));
+            } else if (frame instanceof Http2DataFrame data && !data.isEndStream() && data.content().readableBytes() <= response.remaining()) {
+                response.put(data.content().nioBuffer());
+            } else if (frame instanceof Http2DataFrame || frame instanceof Http2ResetFrame) {
+                connection.fail(CheckProblem.BAD_ANSWER);
+            }
+        } catch (InvalidProtocolBufferException otherMessage) {
+            connection.fail(CheckProblem.BAD_ANSWER);
+        } finally {
+            ReferenceCountUtil.release(frame);
+        }
+    }
+
+    private Outcome outcome(@Nullable CharSequence status) throws InvalidProtocolBufferException {
+        if (status != null && !"0".contentEquals(status)) {
+            return new Outcome.Failed(CheckProblem.NOT_SERVING);
+        }
+        response.flip();
+        if (status == null || response.remaining() < PREFIX_BYTES || response.get() != 0 || response.getInt() != response.remaining()) {
+            return new Outcome.Failed(CheckProblem.BAD_ANSWER);
+        }
+        return Int32Value.parseFrom(response).getValue() == SERVING ? Outcome.PASSED : new Outcome.Failed(CheckProblem.NOT_SERVING);
+    }
+}
