@@ -8,11 +8,14 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
@@ -55,9 +58,14 @@ public final class Yaml {
                 .setCodePointLimit(Integer.MAX_VALUE)
                 .setMaxAliasesForCollections(Integer.MAX_VALUE)
                 .build();
-        return parse(text, each -> {
+        // Indentation has no meaning in JSON, so editors use tabs for it.
+        String spaced = text.stripLeading().startsWith("{") && !text.contains("\n---")
+                ? text.replaceAll("(?m)^[ \t]+", " ")
+                : text;
+        return parse(spaced, each -> {
             List<Node> documents = new ArrayList<>();
-            new Compose(settings).composeAllFromString(each).forEach(documents::add);
+            new Composer(settings, new BoundedParser(new ParserImpl(settings, new StreamReader(settings, each))))
+                    .forEachRemaining(documents::add);
             return documents;
         });
     }

@@ -54,6 +54,9 @@ public final class Export {
 
     /** Returns the text of a file with these documents. */
     public static String yaml(List<Map<String, Object>> documents) {
+        // The values are from other users. Characters that reorder the text on a terminal must appear as escapes.
+        boolean hasInvisible =
+                documents.toString().codePoints().anyMatch(each -> Character.getType(each) == Character.FORMAT);
         DumpSettings settings = DumpSettings.builder()
                 .setSchema(new CoreSchema())
                 .setDefaultFlowStyle(FlowStyle.BLOCK)
@@ -61,8 +64,7 @@ public final class Export {
                 .setIndentWithIndicator(true)
                 .setSplitLines(false)
                 .setNonPrintableStyle(NonPrintableStyle.ESCAPE)
-                // Escapes all but ASCII: the values are from other users, and must not reorder the text on a terminal.
-                .setUseUnicodeEncoding(false)
+                .setUseUnicodeEncoding(!hasInvisible)
                 .build();
         return new Dump(settings).dumpAllToString(documents.iterator());
     }

@@ -4,6 +4,7 @@ package dev.muster.sync.file;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.GsonBuilder;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -89,6 +91,31 @@ final class InstanceFilesTest {
         assertThat(List.of("", "# none\n", "---\n", "owner: a\n", "owner: a\ninstances:\n", "[]"))
                 .allSatisfy(text -> assertThat(read(text).problems()).hasSize(1));
         assertThat(declared(read("owner: a\ninstances: []"))).isEmpty();
+    }
+
+    @Test
+    void jsonMayBeIndentedWithTabs() {
+        String json = new GsonBuilder()
+                .setPrettyPrinting()
+                .create()
+                .toJson(Export.documents(List.of(DECLARED), Assertions::fail).get(0));
+
+        assertThat(declared(read(json.replace("  ", "\t")))).containsExactly(DECLARED);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void endlessDocumentsAreProblems() {
+        assertThat(read("[".repeat(20_000)).problems().get(0)).contains("too deep");
+        assertThat(read("&a {owner: a, <<: *a}").problems().get(0)).contains("refers to itself");
+    }
+
+    @Test
+    void exportEscapesOnlyIfACharacterIsInvisible() {
+        assertThat(Export.yaml(Export.documents(List.of(DECLARED), Assertions::fail)))
+                .contains("Köln");
+        assertThat(Export.yaml(Export.documents(List.of(DECLARED.zone(Character.toString(0x202e))), Assertions::fail)))
+                .contains("u202e");
     }
 
     @Test
