@@ -45,21 +45,33 @@ public final class CheckerCommand implements Callable<Integer> {
 
     private final Context context;
 
-    @Option(names = "--allow", required = true, paramLabel = "NETWORKS:PORTS",
+    @Option(
+            names = "--allow",
+            required = true,
+            paramLabel = "NETWORKS:PORTS",
             description = "Where probes may go, such as 10.1.0.0/16:5432,8000-8999 or '[fd00::/8]:*'. Can be repeated.")
     private List<String> allow = new ArrayList<>();
 
     @Option(names = "--group", paramLabel = "GROUP", description = "Runs the checks of this group. Default: default")
     private String group = Checkers.DEFAULT_GROUP;
 
-    @Option(names = "--service", paramLabel = "PATTERN",
-            description = "Only these services, such as 'db-*' or 'shop/*'. Can be repeated. Default: all, in all namespaces")
+    @Option(
+            names = "--service",
+            paramLabel = "PATTERN",
+            description =
+                    "Only these services, such as 'db-*' or 'shop/*'. Can be repeated. Default: all, in all namespaces")
     private List<String> services = new ArrayList<>();
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Its name in results, unique in the group. Default: the host with a random suffix")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Its name in results, unique in the group. Default: the host with a random suffix")
     private @Nullable String name;
 
-    @Option(names = "--target-ca", paramLabel = "FILE", description = "The authorities of targets with TLS, as PEM. Default: those of the JVM")
+    @Option(
+            names = "--target-ca",
+            paramLabel = "FILE",
+            description = "The authorities of targets with TLS, as PEM. Default: those of the JVM")
     private @Nullable Path targetCa;
 
     public CheckerCommand(Context context) {
@@ -81,8 +93,10 @@ public final class CheckerCommand implements Callable<Integer> {
             if (e.reason() != MusterException.Reason.FENCED) {
                 throw e;
             }
-            throw new CliException(ExitCode.REFUSED,
-                    "another checker has taken the name " + options.name() + "; give each one its own --name [FENCED]", e);
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "another checker has taken the name " + options.name() + "; give each one its own --name [FENCED]",
+                    e);
         }
     }
 
@@ -95,13 +109,19 @@ public final class CheckerCommand implements Callable<Integer> {
             throw new CliException(ExitCode.INVALID, "--group: " + group + " (expected: " + Checkers.GROUP_RULE + ")");
         }
         if (name != null && !NAME.matcher(name).matches()) {
-            throw new CliException(ExitCode.INVALID,
-                    "--name: " + name + " (expected: 1 to 63 of a-z, 0-9, '.', '_' and '-', with a letter or digit at both ends)");
+            throw new CliException(
+                    ExitCode.INVALID,
+                    "--name: " + name
+                            + " (expected: 1 to 63 of a-z, 0-9, '.', '_' and '-', with a letter or digit at both ends)");
         }
         String host = host();
         String namespace = context.settings().namespaceOrDefault();
-        return new CheckerOptions(name == null ? randomName(host) : name, host, group,
-                parse("--service", () -> ServicePatterns.parse(services, namespace)), parse("--allow", () -> AllowList.parse(allow)));
+        return new CheckerOptions(
+                name == null ? randomName(host) : name,
+                host,
+                group,
+                parse("--service", () -> ServicePatterns.parse(services, namespace)),
+                parse("--allow", () -> AllowList.parse(allow)));
     }
 
     private static <T> T parse(String option, Supplier<T> parser) {

@@ -4,4 +4,3 @@
 package dev.muster.cli.checker;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -44,7 +44,18 @@ public record Check(
 
     /** All keys of a declaration. */
     public static final List<String> KEYS = List.of(
-            "tcp", "http", "grpc", "path", "service", "verify", "every", "timeout", "failures", "passes", "group", "remove-after");
+            "tcp",
+            "http",
+            "grpc",
+            "path",
+            "service",
+            "verify",
+            "every",
+            "timeout",
+            "failures",
+            "passes",
+            "group",
+            "remove-after");
 
     public static final Duration MIN_EVERY = Duration.ofSeconds(1);
     public static final Duration MAX_EVERY = Duration.ofDays(1);
@@ -95,12 +106,16 @@ public record Check(
      */
     public static Check parse(String json) {
         return of(FlatJson.read(json)
-                .orElseThrow(() -> new InvalidCheckException("", json, "a JSON object such as {\"tcp\":\"sql\"}, with each key once")));
+                .orElseThrow(() -> new InvalidCheckException(
+                        "", json, "a JSON object such as {\"tcp\":\"sql\"}, with each key once")));
     }
 
     /** Returns the group that is responsible for this entry of the metadata, even if the entry is faulty. */
     public static String groupOf(String json) {
-        return FlatJson.read(json).map(fields -> fields.get("group")).filter(Checkers::isGroup).orElse(Checkers.DEFAULT_GROUP);
+        return FlatJson.read(json)
+                .map(fields -> fields.get("group"))
+                .filter(Checkers::isGroup)
+                .orElse(Checkers.DEFAULT_GROUP);
     }
 
     /**
@@ -110,7 +125,8 @@ public record Check(
      */
     public Check requireEndpoint(Collection<String> names) {
         if (!names.contains(endpoint)) {
-            throw new InvalidCheckException(kind.key(), endpoint, "the name of an endpoint of the instance: " + String.join(", ", names));
+            throw new InvalidCheckException(
+                    kind.key(), endpoint, "the name of an endpoint of the instance: " + String.join(", ", names));
         }
         return this;
     }

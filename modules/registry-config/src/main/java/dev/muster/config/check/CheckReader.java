@@ -56,9 +56,12 @@ final class CheckReader {
     }
 
     private Kind kind() {
-        List<Kind> kinds = Stream.of(Kind.values()).filter(kind -> fields.containsKey(kind.key())).toList();
+        List<Kind> kinds = Stream.of(Kind.values())
+                .filter(kind -> fields.containsKey(kind.key()))
+                .toList();
         if (kinds.size() != 1) {
-            throw new InvalidCheckException("", String.join(", ", fields.keySet()), "exactly one of the keys tcp, http and grpc");
+            throw new InvalidCheckException(
+                    "", String.join(", ", fields.keySet()), "exactly one of the keys tcp, http and grpc");
         }
         return kinds.get(0);
     }
@@ -78,7 +81,8 @@ final class CheckReader {
                 return new Threshold(failures, window);
             }
         }
-        throw new IllegalArgumentException("'2 of 3', or '3' for three in a row, with numbers from 1 to " + Check.MAX_PROBES);
+        throw new IllegalArgumentException(
+                "'2 of 3', or '3' for three in a row, with numbers from 1 to " + Check.MAX_PROBES);
     }
 
     private String text(String key, Pattern pattern, String expected) {

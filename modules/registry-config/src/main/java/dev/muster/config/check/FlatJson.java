@@ -23,7 +23,8 @@ final class FlatJson {
             reader.beginObject();
             while (reader.hasNext()) {
                 String key = reader.nextName();
-                String value = reader.peek() == JsonToken.BOOLEAN ? String.valueOf(reader.nextBoolean()) : reader.nextString();
+                String value =
+                        reader.peek() == JsonToken.BOOLEAN ? String.valueOf(reader.nextBoolean()) : reader.nextString();
                 if (fields.put(key, value) != null) {
                     return Optional.empty();
                 }

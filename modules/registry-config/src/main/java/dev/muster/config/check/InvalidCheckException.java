@@ -9,7 +9,8 @@ public final class InvalidCheckException extends IllegalArgumentException {
     private final String key;
 
     InvalidCheckException(String key, String value, String expected) {
-        super((key.isEmpty() ? "check" : printable(key)) + ": \"" + printable(value) + "\" (expected: " + expected + ")");
+        super((key.isEmpty() ? "check" : printable(key)) + ": \"" + printable(value) + "\" (expected: " + expected
+                + ")");
         this.key = key;
     }
 
@@ -19,6 +20,7 @@ public final class InvalidCheckException extends IllegalArgumentException {
     }
 
     private static String printable(String text) {
-        return (text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text).replaceAll("[^ -~]", "?");
+        return (text.length() > MAX_QUOTED_CHARS ? text.substring(0, MAX_QUOTED_CHARS) + "..." : text)
+                .replaceAll("[^ -~]", "?");
     }
 }

@@ -28,13 +28,15 @@ public record ServicePatterns(List<String> patterns) {
      * @throws IllegalArgumentException if a pattern is faulty
      */
     public static ServicePatterns parse(List<String> texts, String namespace) {
-        return new ServicePatterns(texts.stream().map(text -> normalize(text, namespace)).toList());
+        return new ServicePatterns(
+                texts.stream().map(text -> normalize(text, namespace)).toList());
     }
 
     private static String normalize(String text, String namespace) {
         String pattern = (text.contains("/") ? text : namespace + "/" + text).toLowerCase(Locale.ROOT);
         if (!FORM.matcher(pattern).matches()) {
-            throw new IllegalArgumentException(text + " (expected: SERVICE or NAMESPACE/SERVICE; each part may end with *)");
+            throw new IllegalArgumentException(
+                    text + " (expected: SERVICE or NAMESPACE/SERVICE; each part may end with *)");
         }
         return pattern;
     }
@@ -43,7 +45,9 @@ public record ServicePatterns(List<String> patterns) {
     public boolean matches(String namespace, String service) {
         for (String pattern : patterns) {
             int slash = pattern.indexOf('/');
-            if (slash > 0 && fits(pattern.substring(0, slash), namespace) && fits(pattern.substring(slash + 1), service)) {
+            if (slash > 0
+                    && fits(pattern.substring(0, slash), namespace)
+                    && fits(pattern.substring(slash + 1), service)) {
                 return true;
             }
         }
@@ -51,7 +55,9 @@ public record ServicePatterns(List<String> patterns) {
     }
 
     private static boolean fits(String part, String name) {
-        return part.endsWith("*") ? name.regionMatches(true, 0, part, 0, part.length() - 1) : name.equalsIgnoreCase(part);
+        return part.endsWith("*")
+                ? name.regionMatches(true, 0, part, 0, part.length() - 1)
+                : name.equalsIgnoreCase(part);
     }
 
     @Override

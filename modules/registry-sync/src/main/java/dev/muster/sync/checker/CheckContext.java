@@ -5,7 +5,14 @@ import dev.muster.sync.probe.ProbeQueue;
 import java.util.function.LongSupplier;
 
 /** What all checks of a checker share. */
-record CheckContext(LongSupplier clock, Membership membership, Agenda agenda, ProbeQueue probes, SilenceGuard guard, ResultWriter writer, CheckerLog log) {
+record CheckContext(
+        LongSupplier clock,
+        Membership membership,
+        Agenda agenda,
+        ProbeQueue probes,
+        SilenceGuard guard,
+        ResultWriter writer,
+        CheckerLog log) {
     long now() {
         return clock.getAsLong();
     }

@@ -51,7 +51,9 @@ final class CheckCycle implements Runnable {
 
     private static @Nullable Target target(ServiceInstance instance, CheckerLog log) {
         try {
-            Check check = Check.parse(declaration(instance)).requireEndpoint(instance.endpoints().stream().map(Endpoint::name).toList());
+            Check check = Check.parse(declaration(instance))
+                    .requireEndpoint(
+                            instance.endpoints().stream().map(Endpoint::name).toList());
             return new Target(check, instance.endpoint(check.endpoint()));
         } catch (InvalidCheckException e) {
             log.tell("the check of " + instance.key() + " is invalid: " + e.getMessage());
@@ -70,8 +72,10 @@ final class CheckCycle implements Runnable {
         if (next.listing().modifyRevision() == known.listing().modifyRevision()) {
             return true;
         }
-        if (next.listing().incarnation() != known.listing().incarnation() || next.listing().lease() != 0
-                || !next.endpoints().equals(known.endpoints()) || !declaration(next).equals(declaration(known))) {
+        if (next.listing().incarnation() != known.listing().incarnation()
+                || next.listing().lease() != 0
+                || !next.endpoints().equals(known.endpoints())
+                || !declaration(next).equals(declaration(known))) {
             return false;
         }
         listed = before.with(next, context.now());
@@ -112,14 +116,19 @@ final class CheckCycle implements Runnable {
     }
 
     private boolean hasDuty() {
-        return roles.isFirst() || (roles.isSecond() && target != null && listed.silence().isPresent());
+        return roles.isFirst()
+                || (roles.isSecond() && target != null && listed.silence().isPresent());
     }
 
     /** Probes at once if somebody waits for it: a new instance, or the first checker. */
     private void planFirstProbe() {
         long now = context.now();
-        boolean isOpen = listed.status() == InstanceStatus.STARTING || (listed.status() == InstanceStatus.UP && listed.result().isPresent());
-        probeBy(isOpen && (roles.isSecond() || evidence.repeats() == 0) ? now : nextTurn(now, Math.min(everyMillis(), SPREAD_MILLIS)));
+        boolean isOpen = listed.status() == InstanceStatus.STARTING
+                || (listed.status() == InstanceStatus.UP && listed.result().isPresent());
+        probeBy(
+                isOpen && (roles.isSecond() || evidence.repeats() == 0)
+                        ? now
+                        : nextTurn(now, Math.min(everyMillis(), SPREAD_MILLIS)));
     }
 
     private void probeBy(long time) {
@@ -171,10 +180,14 @@ final class CheckCycle implements Runnable {
         becomeIdle();
         long now = context.now();
         if (outcome instanceof Outcome.Unknown unknown) {
-            context.log().warn(CheckerLog.Topic.PROBE, "a probe of " + listed.instance().key() + " has no result: " + unknown.reason());
+            context.log()
+                    .warn(
+                            CheckerLog.Topic.PROBE,
+                            "a probe of " + listed.instance().key() + " has no result: " + unknown.reason());
             probeBy(now + REPEAT_MILLIS);
         } else if (mayWrite()) {
-            evidence = evidence.with(outcome instanceof Outcome.Failed failed ? Optional.of(failed.problem()) : Optional.empty(), now);
+            evidence = evidence.with(
+                    outcome instanceof Outcome.Failed failed ? Optional.of(failed.problem()) : Optional.empty(), now);
             if (evidence.failuresInARow() == 1 && !listed.isDown()) {
                 // Not sooner either, so that one short fault does not count twice.
                 context.agenda().cancel(this);
@@ -192,15 +205,27 @@ final class CheckCycle implements Runnable {
             context.guard().fellSilent(host, now);
         }
         long asked = Math.max(askedSince, context.membership().since());
-        Decision decision = new Situation(probed.check(), listed, roles, evidence, asked, context.guard().heldUntil(host), now).decide();
+        Decision decision = new Situation(
+                        probed.check(),
+                        listed,
+                        roles,
+                        evidence,
+                        asked,
+                        context.guard().heldUntil(host),
+                        now)
+                .decide();
         probeBy(decision.probeBy());
         decision.change().ifPresent(this::write);
     }
 
     private void write(Change change) {
         if (!listed.hasRoomForResult()) {
-            context.log().warn(CheckerLog.Topic.METADATA, "the metadata of " + change.key() + " has no room for a result (expected: one free entry and "
-                    + CheckResult.MAX_BYTES + " bytes); its status has no reason and no confirmation");
+            context.log()
+                    .warn(
+                            CheckerLog.Topic.METADATA,
+                            "the metadata of " + change.key()
+                                    + " has no room for a result (expected: one free entry and " + CheckResult.MAX_BYTES
+                                    + " bytes); its status has no reason and no confirmation");
         }
         isBusy = true;
         context.writer().write(change, end -> {

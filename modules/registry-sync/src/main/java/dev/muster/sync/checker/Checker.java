@@ -45,18 +45,28 @@ public final class Checker {
      * @param lister starts a listing of all services
      * @param log takes lines for the operator, without blocking
      */
-    public record Platform(Executor loop, LongSupplier nanoTime, Transport transport,
-            Supplier<CompletableFuture<List<ServiceSummary>>> lister, Consumer<String> log) {}
+    public record Platform(
+            Executor loop,
+            LongSupplier nanoTime,
+            Transport transport,
+            Supplier<CompletableFuture<List<ServiceSummary>>> lister,
+            Consumer<String> log) {}
 
     /** Begins to register the checker. */
     public Checker(MusterClient client, CheckerOptions options, Platform platform) {
         long start = platform.nanoTime().getAsLong();
-        LongSupplier clock = () -> TimeUnit.NANOSECONDS.toMillis(platform.nanoTime().getAsLong() - start);
+        LongSupplier clock =
+                () -> TimeUnit.NANOSECONDS.toMillis(platform.nanoTime().getAsLong() - start);
         CheckerLog log = new CheckerLog(platform.log(), clock);
         this.group = options.group();
-        this.context = new CheckContext(clock, new Membership(client, options, log), new Agenda(),
-                new ProbeQueue(platform.transport(), options.allowed(), clock), new SilenceGuard(),
-                new ResultWriter(client, platform.loop(), log), log);
+        this.context = new CheckContext(
+                clock,
+                new Membership(client, options, log),
+                new Agenda(),
+                new ProbeQueue(platform.transport(), options.allowed(), clock),
+                new SilenceGuard(),
+                new ResultWriter(client, platform.loop(), log),
+                log);
         this.follower = new ServiceFollower(client, platform.lister(), options.services());
     }
 
@@ -79,7 +89,8 @@ public final class Checker {
     }
 
     private void listChanged(ServiceView view, ServiceSnapshot list) {
-        Checked before = Objects.requireNonNullElseGet(services.remove(view), () -> new Checked(list.position(), new HashMap<>()));
+        Checked before = Objects.requireNonNullElseGet(
+                services.remove(view), () -> new Checked(list.position(), new HashMap<>()));
         // After a restore, equal revisions do not mean equal instances.
         boolean isSameEpoch = before.position().sameEpoch(list.position());
         Map<String, CheckCycle> cycles = new HashMap<>();
@@ -103,6 +114,8 @@ public final class Checker {
     /** The status of an instance with a lease belongs to its process. */
     private boolean isOfGroup(ServiceInstance instance) {
         String check = instance.metadata().get(Check.METADATA_KEY);
-        return check != null && instance.listing().lease() == 0 && Check.groupOf(check).equals(group);
+        return check != null
+                && instance.listing().lease() == 0
+                && Check.groupOf(check).equals(group);
     }
 }

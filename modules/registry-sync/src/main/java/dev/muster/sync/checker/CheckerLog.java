@@ -18,7 +18,15 @@ final class CheckerLog {
     private final LongSupplier clock;
     private final Map<Topic, Long> quietUntil = new EnumMap<>(Topic.class);
 
-    enum Topic { CONTACT, SERVICES, DELAY, SILENCE, PROBE, WRITE, METADATA }
+    enum Topic {
+        CONTACT,
+        SERVICES,
+        DELAY,
+        SILENCE,
+        PROBE,
+        WRITE,
+        METADATA
+    }
 
     CheckerLog(Consumer<String> lines, LongSupplier clock) {
         this.lines = lines;
@@ -41,7 +49,10 @@ final class CheckerLog {
         if (change instanceof Change.Update written) {
             InstanceUpdate update = written.update();
             tell(change.key() + " is " + update.status().orElseThrow().name().toLowerCase(Locale.ROOT)
-                    + update.metadata().flatMap(CheckResult::in).map(result -> ": " + result.sentence()).orElse(""));
+                    + update.metadata()
+                            .flatMap(CheckResult::in)
+                            .map(result -> ": " + result.sentence())
+                            .orElse(""));
         } else {
             tell(change.key() + " is removed: it has been down for the time in remove-after");
         }

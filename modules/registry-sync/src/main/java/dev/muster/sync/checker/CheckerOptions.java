@@ -28,6 +28,8 @@ public record CheckerOptions(String name, String host, String group, ServicePatt
                 .endpoint(new Endpoint("none", "none", "localhost", 1))
                 .metadata(Checkers.HOST, host)
                 .metadata(Checkers.ALLOW, Ascii.truncate(allowed.toString(), MAX_SHOWN_CHARS, "..."));
-        return services.equals(ServicePatterns.ALL) ? instance : instance.metadata(Checkers.SERVICES, services.toString());
+        return services.equals(ServicePatterns.ALL)
+                ? instance
+                : instance.metadata(Checkers.SERVICES, services.toString());
     }
 }

@@ -18,7 +18,9 @@ record Evidence(long failed, Optional<CheckProblem> problem, long repeats, long 
 
     Evidence with(Optional<CheckProblem> next, long now) {
         long bits = (failed << 1) | (next.isPresent() && !next.get().isNotRun() ? 1 : 0);
-        return repeats > 0 && next.equals(problem) ? new Evidence(bits, next, repeats + 1, since) : new Evidence(bits, next, 1, now);
+        return repeats > 0 && next.equals(problem)
+                ? new Evidence(bits, next, repeats + 1, since)
+                : new Evidence(bits, next, 1, now);
     }
 
     int failuresInARow() {

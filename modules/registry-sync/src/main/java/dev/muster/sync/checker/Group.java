@@ -19,7 +19,8 @@ record Group(List<Peer> peers) {
 
     static Group of(List<ServiceInstance> serving) {
         return new Group(serving.stream()
-                .map(each -> new Peer(each.id(), each.metadata().getOrDefault(Checkers.HOST, ""), Checkers.services(each.metadata())))
+                .map(each -> new Peer(
+                        each.id(), each.metadata().getOrDefault(Checkers.HOST, ""), Checkers.services(each.metadata())))
                 .toList());
     }
 
@@ -33,7 +34,10 @@ record Group(List<Peer> peers) {
             return new Roles(self, ranked.isEmpty() ? "" : ranked.get(0).name(), "");
         }
         Peer first = ranked.get(0);
-        Peer second = ranked.stream().filter(peer -> !peer.host().equals(first.host())).findFirst().orElse(ranked.get(1));
+        Peer second = ranked.stream()
+                .filter(peer -> !peer.host().equals(first.host()))
+                .findFirst()
+                .orElse(ranked.get(1));
         return new Roles(self, first.name(), second.name());
     }
 
@@ -42,6 +46,8 @@ record Group(List<Peer> peers) {
     }
 
     static long hash(String text) {
-        return Hashing.farmHashFingerprint64().hashBytes(text.getBytes(StandardCharsets.UTF_8)).asLong();
+        return Hashing.farmHashFingerprint64()
+                .hashBytes(text.getBytes(StandardCharsets.UTF_8))
+                .asLong();
     }
 }

@@ -34,7 +34,10 @@ record Listed(ServiceInstance instance, Optional<CheckResult> result, long statu
 
     Listed with(ServiceInstance next, long now) {
         List<Long> recent = status() == InstanceStatus.UP && next.status() == InstanceStatus.DOWN
-                ? Stream.concat(Stream.of(now), falls.stream()).filter(time -> now - time <= FLAPPING_MILLIS).limit(FLAPPING_FALLS).toList()
+                ? Stream.concat(Stream.of(now), falls.stream())
+                        .filter(time -> now - time <= FLAPPING_MILLIS)
+                        .limit(FLAPPING_FALLS)
+                        .toList()
                 : falls;
         return new Listed(next, CheckResult.in(next.metadata()), next.status() == status() ? statusSince : now, recent);
     }
@@ -62,7 +65,8 @@ record Listed(ServiceInstance instance, Optional<CheckResult> result, long statu
         int bytes = others.entrySet().stream()
                 .mapToInt(entry -> Utf8.encodedLength(entry.getKey()) + Utf8.encodedLength(entry.getValue()))
                 .sum();
-        return others.size() < Limits.MAX_METADATA_ENTRIES && bytes + CheckResult.MAX_BYTES <= Limits.MAX_METADATA_BYTES;
+        return others.size() < Limits.MAX_METADATA_ENTRIES
+                && bytes + CheckResult.MAX_BYTES <= Limits.MAX_METADATA_BYTES;
     }
 
     /** Returns the update to this status and result, if they differ. It never ends a drain, and fails if the instance has changed. */
@@ -76,12 +80,18 @@ record Listed(ServiceInstance instance, Optional<CheckResult> result, long statu
         newResult.ifPresent(found -> metadata.put(CheckResult.METADATA_KEY, found.toJson()));
         Listing listing = instance.listing();
         return Optional.of(new Change.Update(
-                instance.key(), InstanceUpdate.none().status(newStatus).metadata(metadata), listing.incarnation(), listing.modifyRevision()));
+                instance.key(),
+                InstanceUpdate.none().status(newStatus).metadata(metadata),
+                listing.incarnation(),
+                listing.modifyRevision()));
     }
 
     /** Returns the update for a check that cannot run. It keeps the status. */
     Optional<Change> notRun(CheckProblem problem, String checker) {
-        return update(status(), result.filter(found -> found.problem().equals(problem)).or(() -> Optional.of(CheckResult.of(problem, checker))));
+        return update(
+                status(),
+                result.filter(found -> found.problem().equals(problem))
+                        .or(() -> Optional.of(CheckResult.of(problem, checker))));
     }
 
     private Map<String, String> withoutResult() {

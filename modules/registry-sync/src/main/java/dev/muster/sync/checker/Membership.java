@@ -40,12 +40,17 @@ final class Membership {
     /** Returns whether the group has changed. Throws if the registration has ended for good. */
     boolean poll(long now) {
         if (registration.state().isFinal()) {
-            throw registration.problem().orElseGet(() ->
-                    new MusterException(MusterException.Reason.CLOSED, MusterException.Fate.NOT_APPLIED, "the checker is no longer registered"));
+            throw registration
+                    .problem()
+                    .orElseGet(() -> new MusterException(
+                            MusterException.Reason.CLOSED,
+                            MusterException.Fate.NOT_APPLIED,
+                            "the checker is no longer registered"));
         }
         pollContact(now);
         Optional<ServiceSnapshot> list = view.current();
-        if (!hasContact || list.orElseThrow().all().stream().anyMatch(each -> each.id().equals(options.name()))) {
+        if (!hasContact
+                || list.orElseThrow().all().stream().anyMatch(each -> each.id().equals(options.name()))) {
             nextRepair = now + PATIENCE_MILLIS;
         } else if (now >= nextRepair) {
             // Somebody has removed the instance. The client notices that with an update, and registers it again.
@@ -57,7 +62,8 @@ final class Membership {
         if (group.equals(before)) {
             return false;
         }
-        log.tell("checkers of the group " + options.group() + ": " + group.peers().stream().map(Group.Peer::name).toList());
+        log.tell("checkers of the group " + options.group() + ": "
+                + group.peers().stream().map(Group.Peer::name).toList());
         return true;
     }
 
@@ -65,11 +71,18 @@ final class Membership {
         if (hasContact != (registration.state() == Registration.State.REGISTERED && isFresh(view))) {
             hasContact = !hasContact;
             since = now;
-            log.tell(options.name() + (hasContact ? " is registered, and runs checks" : " has lost the registry, and runs no checks"));
+            log.tell(options.name()
+                    + (hasContact ? " is registered, and runs checks" : " has lost the registry, and runs no checks"));
         }
         if (!hasContact && now - since >= PATIENCE_MILLIS) {
-            log.warn(CheckerLog.Topic.CONTACT, "waiting for the registry: "
-                    + registration.problem().or(view::problem).map(MusterException::detail).orElse("no node has a current list"));
+            log.warn(
+                    CheckerLog.Topic.CONTACT,
+                    "waiting for the registry: "
+                            + registration
+                                    .problem()
+                                    .or(view::problem)
+                                    .map(MusterException::detail)
+                                    .orElse("no node has a current list"));
         }
     }
 

@@ -44,10 +44,12 @@ final class ResultWriter {
             return;
         }
         unanswered++;
-        var unused = client.writeAsync(change).whenComplete((written, failure) -> loop.execute(() -> {
-            unanswered--;
-            receiver.accept(report(change, failure instanceof CompletionException ? failure.getCause() : failure));
-        }));
+        var unused = client.writeAsync(change)
+                .whenComplete((written, failure) -> loop.execute(() -> {
+                    unanswered--;
+                    receiver.accept(
+                            report(change, failure instanceof CompletionException ? failure.getCause() : failure));
+                }));
     }
 
     private End report(Change change, @Nullable Throwable thrown) {
@@ -60,7 +62,9 @@ final class ResultWriter {
         }
         Reason reason = failure.reason();
         if (reason != Reason.CONFLICT && reason != Reason.NOT_FOUND) {
-            log.warn(CheckerLog.Topic.WRITE, "the registry has not confirmed the result for " + change.key() + ": " + failure.getMessage());
+            log.warn(
+                    CheckerLog.Topic.WRITE,
+                    "the registry has not confirmed the result for " + change.key() + ": " + failure.getMessage());
         }
         return reason == Reason.PERMISSION_DENIED || reason == Reason.INVALID ? End.REFUSED : End.RETRY;
     }

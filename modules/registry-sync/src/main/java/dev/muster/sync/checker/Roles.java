@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.checker;
 
-
 /**
  * Who runs a check. Immutable.
  *

@@ -26,9 +26,16 @@ public final class RunningChecker implements AutoCloseable {
     private static final int MAX_WAITING_LINES = 16_384;
 
     private final SocketTransport sockets;
-    private final ExecutorService lister = Executors.newSingleThreadExecutor(new DefaultThreadFactory("muster-checker-list", true));
-    private final ExecutorService logger = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING_LINES),
-            new DefaultThreadFactory("muster-checker-log", true), new ThreadPoolExecutor.DiscardPolicy());
+    private final ExecutorService lister =
+            Executors.newSingleThreadExecutor(new DefaultThreadFactory("muster-checker-list", true));
+    private final ExecutorService logger = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(MAX_WAITING_LINES),
+            new DefaultThreadFactory("muster-checker-log", true),
+            new ThreadPoolExecutor.DiscardPolicy());
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
 
     private RunningChecker(SocketTransport sockets) {
@@ -41,20 +48,26 @@ public final class RunningChecker implements AutoCloseable {
      * @param authorities of the certificates of targets; none for those of the JVM
      * @param log takes lines for the operator, on a thread of its own
      */
-    public static RunningChecker start(MusterClient client, CheckerOptions options, List<X509Certificate> authorities, Consumer<String> log) {
+    public static RunningChecker start(
+            MusterClient client, CheckerOptions options, List<X509Certificate> authorities, Consumer<String> log) {
         RunningChecker running = new RunningChecker(new SocketTransport(authorities));
         running.execute(() -> running.begin(client, options, log));
         return running;
     }
 
     private void begin(MusterClient client, CheckerOptions options, Consumer<String> log) {
-        Checker checker = new Checker(client, options, new Checker.Platform(
-                this::execute,
-                System::nanoTime,
-                new GuardedTransport(),
-                () -> CompletableFuture.supplyAsync(() -> client.services().toList(), lister),
-                line -> logger.execute(() -> log.accept(line))));
-        var unused = sockets.thread().scheduleWithFixedDelay(() -> guard(checker::tick), 0, ProbeQueue.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        Checker checker = new Checker(
+                client,
+                options,
+                new Checker.Platform(
+                        this::execute,
+                        System::nanoTime,
+                        new GuardedTransport(),
+                        () -> CompletableFuture.supplyAsync(
+                                () -> client.services().toList(), lister),
+                        line -> logger.execute(() -> log.accept(line))));
+        var unused = sockets.thread()
+                .scheduleWithFixedDelay(() -> guard(checker::tick), 0, ProbeQueue.TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns a future that fails when the checker cannot go on. It never succeeds. */

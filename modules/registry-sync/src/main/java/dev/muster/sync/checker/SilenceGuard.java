@@ -60,7 +60,8 @@ final class SilenceGuard {
 
     Optional<String> problem(long now) {
         return now < holdEnd && areMostSilent()
-                ? Optional.of("most hosts have fallen silent together; their results wait for 60 s; look at the network of this host")
+                ? Optional.of(
+                        "most hosts have fallen silent together; their results wait for 60 s; look at the network of this host")
                 : Optional.empty();
     }
 

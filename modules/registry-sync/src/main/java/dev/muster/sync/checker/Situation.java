@@ -20,7 +20,8 @@ import java.util.Optional;
  * @param heldUntil until when the silence of this host is not believed
  * @param now the time
  */
-record Situation(Check check, Listed listed, Roles roles, Evidence evidence, long askedSince, long heldUntil, long now) {
+record Situation(
+        Check check, Listed listed, Roles roles, Evidence evidence, long askedSince, long heldUntil, long now) {
     private static final long SECOND_OPINION_MILLIS = 30_000;
     private static final long STEADY_MILLIS = 60_000;
 
@@ -42,7 +43,10 @@ record Situation(Check check, Listed listed, Roles roles, Evidence evidence, lon
     private Decision secondPasses(CheckResult silence) {
         // The result is its own if it was the first checker before.
         boolean isOwn = silence.seenBy().equals(roles.self());
-        return up(listed.isDown() ? check.passes() + 1 : 1, STEADY_MILLIS + check.every().toMillis(), isOwn ? Optional.empty() : Optional.of(silence.overruled(roles.self())));
+        return up(
+                listed.isDown() ? check.passes() + 1 : 1,
+                STEADY_MILLIS + check.every().toMillis(),
+                isOwn ? Optional.empty() : Optional.of(silence.overruled(roles.self())));
     }
 
     private Decision up(int passes, long steadyMillis, Optional<CheckResult> result) {
@@ -56,7 +60,8 @@ record Situation(Check check, Listed listed, Roles roles, Evidence evidence, lon
     }
 
     private Decision secondFails(CheckResult silence) {
-        boolean isSure = evidence.failuresInARow() >= 2 && (!silence.reachedBy().equals(roles.self()) || evidence.reachesThreshold(check));
+        boolean isSure = evidence.failuresInARow() >= 2
+                && (!silence.reachedBy().equals(roles.self()) || evidence.reachesThreshold(check));
         return isSure && !listed.isDown() && silence.seenBy().equals(roles.first())
                 ? write(InstanceStatus.DOWN, silence.confirmed(roles.self()))
                 : Decision.NOTHING;
@@ -77,7 +82,8 @@ record Situation(Check check, Listed listed, Roles roles, Evidence evidence, lon
             case DOWN -> staysDown(own);
             case DRAINING -> Decision.of(newReason(own));
             // Without room for a result, the second checker cannot be asked.
-            case UP, STARTING -> problem.isAnswer() || !listed.hasRoomForResult() ? write(InstanceStatus.DOWN, own) : askSecond(own);
+            case UP, STARTING ->
+                problem.isAnswer() || !listed.hasRoomForResult() ? write(InstanceStatus.DOWN, own) : askSecond(own);
         };
     }
 
@@ -86,7 +92,9 @@ record Situation(Check check, Listed listed, Roles roles, Evidence evidence, lon
         if (roles.second().isEmpty() && (reachedBy.isEmpty() || reachedBy.equals(roles.self()))) {
             return write(InstanceStatus.DOWN, own);
         }
-        if (listed.silence().filter(silence -> silence.seenBy().equals(roles.self())).isEmpty()) {
+        if (listed.silence()
+                .filter(silence -> silence.seenBy().equals(roles.self()))
+                .isEmpty()) {
             return new Decision(listed.update(listed.status(), Optional.of(own)), now + SECOND_OPINION_MILLIS);
         }
         if (reachedBy.equals(roles.second())) {
@@ -97,16 +105,21 @@ record Situation(Check check, Listed listed, Roles roles, Evidence evidence, lon
     }
 
     private Decision staysDown(CheckResult own) {
-        long removal = check.removeAfter().map(time -> listed.statusSince() + time.toMillis()).orElse(Long.MAX_VALUE);
+        long removal = check.removeAfter()
+                .map(time -> listed.statusSince() + time.toMillis())
+                .orElse(Long.MAX_VALUE);
         ServiceInstance instance = listed.instance();
         return now < removal
                 ? new Decision(newReason(own), removal)
-                : Decision.of(Optional.of(new Change.Deregister(instance.key(), instance.listing().incarnation())));
+                : Decision.of(Optional.of(
+                        new Change.Deregister(instance.key(), instance.listing().incarnation())));
     }
 
     /** Another problem has to repeat itself, so that a target that fails in changing ways causes few writes. */
     private Optional<Change> newReason(CheckResult own) {
-        boolean isNew = listed.result().map(old -> !old.problem().equals(own.problem()) && evidence.repeats() >= 2).orElse(true);
+        boolean isNew = listed.result()
+                .map(old -> !old.problem().equals(own.problem()) && evidence.repeats() >= 2)
+                .orElse(true);
         return isNew ? listed.update(listed.status(), Optional.of(own)) : Optional.empty();
     }
 

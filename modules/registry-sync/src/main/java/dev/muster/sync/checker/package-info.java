@@ -7,4 +7,3 @@
 package dev.muster.sync.checker;
 
 import org.jspecify.annotations.NullMarked;
-

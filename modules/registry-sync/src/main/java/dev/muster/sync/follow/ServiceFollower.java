@@ -64,7 +64,8 @@ public final class ServiceFollower {
     }
 
     /** Creates a follower. {@code lister} starts a listing of all services. The views end with the client. */
-    public ServiceFollower(MusterClient client, Supplier<CompletableFuture<List<ServiceSummary>>> lister, ServicePatterns patterns) {
+    public ServiceFollower(
+            MusterClient client, Supplier<CompletableFuture<List<ServiceSummary>>> lister, ServicePatterns patterns) {
         this.client = client;
         this.lister = lister;
         this.patterns = patterns;
@@ -124,7 +125,8 @@ public final class ServiceFollower {
                 all.remove();
             } else if (problem.isEmpty()) {
                 ServiceView view = service.view;
-                problem = view.problem().map(cause -> "no list of " + view.namespace() + "/" + view.service() + ": " + cause.detail());
+                problem = view.problem()
+                        .map(cause -> "no list of " + view.namespace() + "/" + view.service() + ": " + cause.detail());
             }
         }
     }
@@ -133,8 +135,8 @@ public final class ServiceFollower {
         if (followed.size() < MAX_VIEWS || followed.containsKey(name)) {
             followed.computeIfAbsent(name, this::open).listedMillis = nowMillis;
         } else if (problem.isEmpty()) {
-            problem = Optional.of(name.namespace() + "/" + name.service() + " is not followed (expected: at most " + MAX_VIEWS
-                    + " services); select fewer services");
+            problem = Optional.of(name.namespace() + "/" + name.service() + " is not followed (expected: at most "
+                    + MAX_VIEWS + " services); select fewer services");
         }
     }
 

@@ -4,4 +4,3 @@
 package dev.muster.sync.follow;
 
 import org.jspecify.annotations.NullMarked;
-

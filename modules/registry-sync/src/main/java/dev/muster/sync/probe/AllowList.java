@@ -25,7 +25,9 @@ public final class AllowList {
 
     private record Rule(Subnet network, int firstPort, int lastPort) {
         boolean allows(Subnet address, int port) {
-            return port >= firstPort && port <= lastPort && network.contains(address)
+            return port >= firstPort
+                    && port <= lastPort
+                    && network.contains(address)
                     && GUARDED.stream().allMatch(range -> !range.contains(address) || range.contains(network));
         }
     }
@@ -66,7 +68,8 @@ public final class AllowList {
 
     private static Subnet network(String text) {
         if (text.contains(":") && !text.startsWith("[")) {
-            throw new IllegalArgumentException("one list of networks and one of ports, and IPv6 in brackets, as in [fd00::/8]:443");
+            throw new IllegalArgumentException(
+                    "one list of networks and one of ports, and IPv6 in brackets, as in [fd00::/8]:443");
         }
         return Subnet.parse(text.replaceFirst("^\\[(.*)](/.*)?$", "$1$2"));
     }
@@ -80,7 +83,8 @@ public final class AllowList {
                 return new Rule(network, first, last);
             }
         }
-        throw new IllegalArgumentException("a port from 1 to " + Limits.MAX_PORT + ", a range such as 8000-8999, or *, not '" + ports + "'");
+        throw new IllegalArgumentException(
+                "a port from 1 to " + Limits.MAX_PORT + ", a range such as 8000-8999, or *, not '" + ports + "'");
     }
 
     private static List<Subnet> subnets(String... texts) {
@@ -89,7 +93,8 @@ public final class AllowList {
 
     boolean allows(InetAddress address, int port) {
         Subnet single = Subnet.of(address);
-        return NEVER.stream().noneMatch(range -> range.contains(single)) && rules.stream().anyMatch(rule -> rule.allows(single, port));
+        return NEVER.stream().noneMatch(range -> range.contains(single))
+                && rules.stream().anyMatch(rule -> rule.allows(single, port));
     }
 
     @Override

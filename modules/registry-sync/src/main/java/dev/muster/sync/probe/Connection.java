@@ -56,7 +56,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         var unused = opened.connect(address).addListener(connected -> {
             if (!connected.isSuccess()) {
                 notConnected(Throwables.getRootCause(connected.cause()));
-            } else if (target.check().kind() == Check.Kind.TCP) {
+            } else if (target.check().kind() == Check.Kind.TCP && !target.isPostgres()) {
                 end(Outcome.PASSED);
             }
         });
@@ -73,7 +73,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
             pipeline.addLast(handler);
         }
         switch (target.check().kind()) {
-            case TCP -> {}
+            case TCP -> {
+                if (target.isPostgres()) {
+                    pipeline.addLast(new PostgresProbe(this));
+                }
+            }
             case HTTP -> pipeline.addLast(new HttpProbe(target, this));
             case GRPC -> pipeline.addLast(GrpcProbe.newCodec(), new GrpcProbe(target, this));
         }
@@ -103,7 +107,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (causes.stream().anyMatch(Error.class::isInstance)) {
             giveUp(cause);
         } else {
-            fail(causes.stream().anyMatch(CertificateException.class::isInstance) ? CheckProblem.CERTIFICATE : CheckProblem.BAD_ANSWER);
+            fail(
+                    causes.stream().anyMatch(CertificateException.class::isInstance)
+                            ? CheckProblem.CERTIFICATE
+                            : CheckProblem.BAD_ANSWER);
         }
     }
 

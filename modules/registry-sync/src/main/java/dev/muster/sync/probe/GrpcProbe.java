@@ -44,7 +44,9 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
     }
 
     static Http2FrameCodec newCodec() {
-        return Http2FrameCodecBuilder.forClient().initialSettings(Http2Settings.defaultSettings().pushEnabled(false)).build();
+        return Http2FrameCodecBuilder.forClient()
+                .initialSettings(Http2Settings.defaultSettings().pushEnabled(false))
+                .build();
     }
 
     @Override
@@ -58,7 +60,8 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
                 .add("te", "trailers")
                 .add("user-agent", Connection.USER_AGENT);
         byte[] request = StringValue.of(target.check().service()).toByteArray();
-        ByteBuf message = context.alloc().buffer().writeByte(0).writeInt(request.length).writeBytes(request);
+        ByteBuf message =
+                context.alloc().buffer().writeByte(0).writeInt(request.length).writeBytes(request);
         Http2FrameStream stream = newStream();
         var unusedHeaders = context.write(new DefaultHttp2HeadersFrame(headers).stream(stream));
         var unusedData = context.writeAndFlush(new DefaultHttp2DataFrame(message, true).stream(stream));
@@ -69,7 +72,9 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
         try {
             if (frame instanceof Http2HeadersFrame trailers && trailers.isEndStream()) {
                 connection.end(outcome(trailers.headers().get("grpc-status")));
-            } else if (frame instanceof Http2DataFrame data && !data.isEndStream() && data.content().readableBytes() <= response.remaining()) {
+            } else if (frame instanceof Http2DataFrame data
+                    && !data.isEndStream()
+                    && data.content().readableBytes() <= response.remaining()) {
                 response.put(data.content().nioBuffer());
             } else if (frame instanceof Http2DataFrame || frame instanceof Http2ResetFrame) {
                 connection.fail(CheckProblem.BAD_ANSWER);
@@ -86,9 +91,14 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
             return new Outcome.Failed(CheckProblem.NOT_SERVING);
         }
         response.flip();
-        if (status == null || response.remaining() < PREFIX_BYTES || response.get() != 0 || response.getInt() != response.remaining()) {
+        if (status == null
+                || response.remaining() < PREFIX_BYTES
+                || response.get() != 0
+                || response.getInt() != response.remaining()) {
             return new Outcome.Failed(CheckProblem.BAD_ANSWER);
         }
-        return Int32Value.parseFrom(response).getValue() == SERVING ? Outcome.PASSED : new Outcome.Failed(CheckProblem.NOT_SERVING);
+        return Int32Value.parseFrom(response).getValue() == SERVING
+                ? Outcome.PASSED
+                : new Outcome.Failed(CheckProblem.NOT_SERVING);
     }
 }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends GET, and judges the status line of the final response. Confined to the event loop. */
 final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
-    private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[0-9] +([1-9][0-9]{2})(?: .*)?", Pattern.DOTALL);
+    private static final Pattern STATUS_LINE =
+            Pattern.compile("HTTP/1\\.[0-9] +([1-9][0-9]{2})(?: .*)?", Pattern.DOTALL);
     /** The status code is within the first characters of its line. */
     private static final int KEPT_CHARS = 32;
     /** The target may finish its response, because many servers log an error if they cannot. */
@@ -65,9 +66,12 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         String status = statusLine.group(1);
         isInInterimResponse = status.startsWith("1");
         if (!isInInterimResponse) {
-            Outcome outcome = status.startsWith("2") ? Outcome.PASSED : new Outcome.Failed(CheckProblem.http(Integer.parseInt(status)));
+            Outcome outcome = status.startsWith("2")
+                    ? Outcome.PASSED
+                    : new Outcome.Failed(CheckProblem.http(Integer.parseInt(status)));
             connection.answered(outcome);
-            lingering = context.executor().schedule(() -> connection.end(outcome), LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            lingering =
+                    context.executor().schedule(() -> connection.end(outcome), LINGER_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -107,7 +107,8 @@ public final class ProbeQueue {
         int port = probe.target.endpoint().port();
         for (InetAddress address : addresses) {
             if (allowed.allows(address, port)) {
-                waiting.computeIfAbsent(new InetSocketAddress(address, port), first -> new ArrayDeque<>(1)).add(probe);
+                waiting.computeIfAbsent(new InetSocketAddress(address, port), first -> new ArrayDeque<>(1))
+                        .add(probe);
                 return;
             }
         }
@@ -133,8 +134,10 @@ public final class ProbeQueue {
     /** Tells whether the last tick has started a probe much too late. */
     public Optional<String> problem() {
         return Optional.ofNullable(late)
-                .map(target -> "a probe of " + target.endpoint().address() + " has waited for more than 10 s, for DNS or for a limit (10 probes a"
-                        + " second to one port, " + MAX_RUNNING + " connections); start more checkers, or check less often");
+                .map(target -> "a probe of " + target.endpoint().address()
+                        + " has waited for more than 10 s, for DNS or for a limit (10 probes a"
+                        + " second to one port, " + MAX_RUNNING
+                        + " connections); start more checkers, or check less often");
     }
 
     private void startWaiting() {

@@ -27,11 +27,16 @@ import java.util.function.Consumer;
 public final class SocketTransport implements Transport, AutoCloseable {
     private static final int RESOLVER_THREADS = 16;
 
-    private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("muster-checker", true), NioIoHandler.newFactory());
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("muster-checker", true), NioIoHandler.newFactory());
     private final ThreadPoolExecutor resolver = new ThreadPoolExecutor(
-            RESOLVER_THREADS, RESOLVER_THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(),
-            new DefaultThreadFactory("muster-checker-dns", true), new ThreadPoolExecutor.DiscardPolicy());
+            RESOLVER_THREADS,
+            RESOLVER_THREADS,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory("muster-checker-dns", true),
+            new ThreadPoolExecutor.DiscardPolicy());
     private final Bootstrap bootstrap = new Bootstrap()
             .group(loop)
             .channelFactory((ChannelFactory<Channel>) NioSocketChannel::new)
@@ -52,7 +57,8 @@ public final class SocketTransport implements Transport, AutoCloseable {
 
     @Override
     public void resolve(String name, Consumer<List<InetAddress>> receiver) {
-        var unused = CompletableFuture.supplyAsync(() -> addresses(name), resolver).thenAcceptAsync(receiver, loop);
+        var unused =
+                CompletableFuture.supplyAsync(() -> addresses(name), resolver).thenAcceptAsync(receiver, loop);
     }
 
     private static List<InetAddress> addresses(String name) {

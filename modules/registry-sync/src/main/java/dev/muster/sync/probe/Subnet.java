@@ -43,6 +43,8 @@ record Subnet(int bits, int length, BigInteger prefix) {
     }
 
     boolean contains(Subnet other) {
-        return bits == other.bits && length <= other.length && other.prefix.shiftRight(other.length - length).equals(prefix);
+        return bits == other.bits
+                && length <= other.length
+                && other.prefix.shiftRight(other.length - length).equals(prefix);
     }
 }

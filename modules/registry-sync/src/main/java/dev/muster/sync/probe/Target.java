@@ -13,9 +13,15 @@ public record Target(Check check, Endpoint endpoint) {
         return check.usesTls(endpoint.protocol());
     }
 
+    boolean isPostgres() {
+        return endpoint.protocol().equals("postgres") || endpoint.protocol().equals("postgresql");
+    }
+
     /** The host and the port as a request names them. */
     String authority() {
         String address = endpoint.address();
-        return endpoint.port() == (usesTls() ? HTTPS_PORT : HTTP_PORT) ? address.substring(0, address.lastIndexOf(':')) : address;
+        return endpoint.port() == (usesTls() ? HTTPS_PORT : HTTP_PORT)
+                ? address.substring(0, address.lastIndexOf(':'))
+                : address;
     }
 }

@@ -39,7 +39,10 @@ final class TargetTls {
         }
         String host = target.endpoint().host();
         // Certificates have names without the final dot.
-        SslHandler handler = context.newHandler(allocator, host.endsWith(".") ? host.substring(0, host.length() - 1) : host, target.endpoint().port());
+        SslHandler handler = context.newHandler(
+                allocator,
+                host.endsWith(".") ? host.substring(0, host.length() - 1) : host,
+                target.endpoint().port());
         handler.setHandshakeTimeoutMillis(0);
         return handler;
     }

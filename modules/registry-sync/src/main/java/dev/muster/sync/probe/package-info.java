@@ -4,4 +4,3 @@
 package dev.muster.sync.probe;
 
 import org.jspecify.annotations.NullMarked;
-
