@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Compares Muster with etcd, ZooKeeper, Eureka and its previous release: three nodes each on the loopback interface,
+# Compares Muster with etcd, ZooKeeper, Eureka, Consul and its previous release: three nodes each on the loopback interface,
 # with fsync, the same load and alternating rounds.
 #   benchmarks/compare.sh --quick
 # Prints at the start how long it takes. docs/PERFORMANCE.md describes the workloads. All JVMs use the JDK in JAVA_HOME.

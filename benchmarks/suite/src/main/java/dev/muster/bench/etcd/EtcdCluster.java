@@ -17,16 +17,12 @@ import dev.muster.bench.system.Target;
 import dev.muster.bench.system.Watches;
 import dev.muster.support.FreePorts;
 import io.grpc.ManagedChannel;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of the installed etcd, with its default settings or with a short election timeout. */
@@ -46,25 +42,20 @@ public final class EtcdCluster implements Cluster {
     private record EtcdKind(String title, List<String> flags) implements Kind {
         @Override
         public @Nullable String missing() {
-            return program("etcd").isPresent() ? null : "there is no etcd on the PATH (Debian package etcd-server)";
+            return Node.program("etcd").isPresent()
+                    ? null
+                    : "there is no etcd on the PATH (Debian package etcd-server)";
         }
 
         @Override
         public String version() throws IOException, InterruptedException {
-            return Node.version(program("etcd").orElseThrow().toString());
+            return Node.version(Node.program("etcd").orElseThrow().toString());
         }
 
         @Override
         public Cluster start(Path folder) throws Exception {
             return Cluster.awaitReady(new EtcdCluster(folder, flags));
         }
-    }
-
-    private static Optional<Path> program(String name) {
-        return Stream.of(System.getenv().getOrDefault("PATH", "/usr/bin").split(File.pathSeparator))
-                .map(folder -> Path.of(folder, name))
-                .filter(Files::isExecutable)
-                .findFirst();
     }
 
     private EtcdCluster(Path folder, List<String> flags) throws Exception {
@@ -74,7 +65,7 @@ public final class EtcdCluster implements Cluster {
             String client = "http://127.0.0.1:" + port(node);
             String peer = "http://127.0.0.1:" + (port(node) + 1);
             List<String> command = new ArrayList<>(List.of(
-                    program("etcd").orElseThrow().toString(),
+                    Node.program("etcd").orElseThrow().toString(),
                     "--name=" + name,
                     "--data-dir=" + folder.resolve(name),
                     "--listen-client-urls=" + client,
@@ -160,7 +151,7 @@ public final class EtcdCluster implements Cluster {
     @Override
     public List<String> lookupCommand(String service) {
         return List.of(
-                program("etcdctl").orElseThrow().toString(),
+                Node.program("etcdctl").orElseThrow().toString(),
                 "--endpoints=" + Ports.joined(node -> "127.0.0.1:" + port(node)),
                 "get",
                 "--prefix",
@@ -169,7 +160,7 @@ public final class EtcdCluster implements Cluster {
 
     /** Whether the command line of etcd is installed. */
     public static boolean hasCommand() {
-        return program("etcdctl").isPresent();
+        return Node.program("etcdctl").isPresent();
     }
 
     /** The Java clients of etcd have no cache. */

@@ -2,6 +2,7 @@
 package dev.muster.bench.muster;
 
 import dev.muster.bench.system.CachedLookup;
+import dev.muster.bench.system.Checker;
 import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.Discovery;
@@ -241,6 +242,11 @@ public final class MusterCluster implements Cluster {
         return IntStream.range(0, nodes.size())
                 .mapToObj(node -> URI.create("http://127.0.0.1:" + (Ports.of(BASE, node) + HTTP_OFFSET) + "/eureka/"))
                 .toList();
+    }
+
+    @Override
+    public Checker checker(List<Checker.Checked> instances, Path folder) throws IOException {
+        return MusterChecker.start(client(), launcher, addresses(), instances, folder);
     }
 
     @Override

@@ -65,6 +65,10 @@ public enum Figure {
     CALM_P99_MILLIS("calm p99 ms", Better.LOWER),
     /** The longest latency of the same load without the disturbance. */
     CALM_LONGEST_MILLIS("calm longest ms", Better.LOWER),
+    /** The highest resident memory of the process that runs health checks. */
+    CHECKER_MEGABYTES("checker RSS MB", Better.LOWER),
+    /** Changes of the registry. */
+    REVISIONS("revisions", Better.LOWER),
     /** Failed operations. */
     FAILURES("failed", Better.LOWER);
 

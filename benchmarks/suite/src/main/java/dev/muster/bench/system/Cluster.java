@@ -104,6 +104,11 @@ public interface Cluster extends AutoCloseable {
         throw new UnsupportedOperationException("this system has no clients of Eureka");
     }
 
+    /** Registers the instances, and starts a process that checks all of them. Its files are in the folder. */
+    default Checker checker(List<Checker.Checked> instances, Path folder) throws Exception {
+        throw new UnsupportedOperationException("this system has no health checks");
+    }
+
     /** Creates a client for channels of gRPC that follow services. */
     default Discovery discovery() throws Exception {
         throw new UnsupportedOperationException("this system has no name resolver for gRPC");

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bench.system;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The process of a server, or of many clients. It ends with this JVM at the latest. */
 public final class Node {
@@ -107,6 +110,14 @@ public final class Node {
             throw new IOException(arguments + " ended with " + child.exitValue() + ": " + output);
         }
         return output;
+    }
+
+    /** Finds a program on the path. */
+    public static Optional<Path> program(String name) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "/usr/bin").split(File.pathSeparator))
+                .map(folder -> Path.of(folder, name))
+                .filter(Files::isExecutable)
+                .findFirst();
     }
 
     /** Returns the first version number that a program prints for {@code --version}. */

@@ -65,6 +65,11 @@ final class CpuUsage {
         return new CpuUsage(crowd.processes().stream().map(Reading::of).toList(), cluster);
     }
 
+    /** Starts to measure one client that is a process of its own. */
+    static CpuUsage start(Cluster cluster, Node client) {
+        return new CpuUsage(List.of(Reading.of(client)), cluster);
+    }
+
     /** Adds the CPU time of servers and clients for 100,000 operations, and the profile. */
     Figures addTo(Figures figures, long operations) {
         return profile(
@@ -78,6 +83,11 @@ final class CpuUsage {
         return profile(
                 figures.and(Figure.SERVER_SECONDS, used(servers)).and(Figure.CLIENT_SECONDS, used(clients)),
                 operations);
+    }
+
+    /** The whole CPU time of the clients. */
+    double clientSeconds() {
+        return used(clients);
     }
 
     /** The CPU time of the servers per minute. */

@@ -14,7 +14,7 @@ import java.util.List;
  * @param watchers the numbers of watchers of one service
  * @param leases the numbers of renewed leases
  * @param leaseTtl the time to live of the leases; long enough to grant all of them before the first one expires
- * @param services the number of services in the cache of a client
+ * @param services the number of services in the cache of a client, and of health checks
  * @param instances the numbers of instances in the workloads for large clusters
  * @param clients the numbers of clients in the workloads with many connections
  */

@@ -30,7 +30,7 @@ public interface Suite {
                         List.of(new EurekaClientsSuite()),
                         DiscoverySuite.all(),
                         List.of(new StreamSuite()),
-                        List.of(new CacheSuite(scale.services())),
+                        List.of(new CacheSuite(scale.services()), new CheckSuite(scale.services())),
                         SizeSuite.all(scale),
                         FleetSuite.all(scale),
                         RateSuite.all(),
