@@ -10,6 +10,7 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
+import dev.muster.testing.JavaChild;
 import dev.muster.testing.TcpProxy;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -103,6 +104,63 @@ final class ConsulRegistrationClientsTest {
         assertThat(muster.lookup("orders").instances())
                 .extracting(ServiceInstance::id)
                 .containsExactly("orders-" + port + "@127.0.0.2");
+    }
+
+    /** The application has only addresses as settings. */
+    @Test
+    @Timeout(value = 240, unit = TimeUnit.SECONDS)
+    void withACheckerSpringRegistersWithItsDefaults(TestCluster cluster) {
+        MusterClient muster = cluster.client();
+        String host = "127.0.0.2";
+        int port = cluster.sparePort();
+        JavaChild checker = JavaChild.start(
+                cluster.folder(),
+                "checker",
+                "dev.muster.cli.Main",
+                List.of(
+                        "checker",
+                        "--name=alpha",
+                        "--allow=" + host + ":" + port,
+                        "--endpoints=" + String.join(",", cluster.endpoints())));
+        cluster.<AutoCloseable>closedWithCluster(checker::kill);
+        await().until(() -> !muster.lookup(LookupQuery.of("checker.default").namespace("muster"))
+                .instances()
+                .isEmpty());
+
+        ForeignProgram spring = cluster.closedWithCluster(ForeignProgram.startSpring(
+                3,
+                cluster.folder(),
+                "stock",
+                port,
+                List.of(
+                        "--server.address=" + host,
+                        "--eureka.client.enabled=false",
+                        "--spring.cloud.consul.host=" + host,
+                        "--spring.cloud.consul.port=" + proxy(cluster, 1, host),
+                        "--spring.cloud.consul.discovery.hostname=" + host)));
+        spring.awaitKnown(List.of("stock/" + host + ":" + port));
+        awaitExplained(muster, "it is registered and serves");
+
+        spring.pause();
+        try {
+            awaitExplained(muster, "its status is down", "its check fails (timeout, seen by alpha)");
+        } finally {
+            spring.resume();
+        }
+        awaitExplained(muster, "it is registered and serves");
+
+        spring.close();
+        awaitExplained(muster, "it was removed on request");
+    }
+
+    private static void awaitExplained(MusterClient muster, String... texts) {
+        await().pollInterval(Duration.ofMillis(200))
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(muster.explain(LookupQuery.of("stock"))
+                                .instances()
+                                .get(0)
+                                .text())
+                        .contains(texts));
     }
 
     private static void awaitStatuses(MusterClient muster, InstanceStatus... expected) {

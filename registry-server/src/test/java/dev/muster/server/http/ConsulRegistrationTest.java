@@ -4,11 +4,16 @@ package dev.muster.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.bridge.consul.ConsulEntry;
 import dev.muster.bridge.consul.agent.AgentBridge;
+import dev.muster.bridge.consul.agent.AgentIndex;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckProblem;
+import dev.muster.config.check.CheckResult;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.event.EventRecord;
@@ -24,7 +29,9 @@ import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -42,6 +49,9 @@ final class ConsulRegistrationTest {
     private static final String TOKEN = "X-Consul-Token";
     private static final String PASS = "check/pass/service:o1";
     private static final String O1 = "o1@10.0.0.1";
+
+    private static final String PROBED = """
+            {"ID":"o1","Name":"orders","Port":80,"Meta":{},"Check":{"HTTP":"http://10.0.0.1/health","Interval":"10s"}}""";
 
     private BridgedPort port;
 
@@ -283,12 +293,13 @@ final class ConsulRegistrationTest {
     void refusedCallWritesNothing() {
         long before = logIndex();
         String http =
-                "{\"Name\":\"orders\",\"Port\":80,\"Check\":{\"HTTP\":\"http://10.0.0.5/health\",\"Interval\":\"10s\"}}";
+                "{\"Name\":\"orders\",\"Port\":80,\"Check\":{\"HTTP\":\"http://10.0.0.1/health\",\"Interval\":\"10s\"}}";
 
         HttpResponse<String> refused = send("service/register", http);
 
         assertThat(refused.statusCode()).isEqualTo(400);
-        assertThat(refused.body()).contains("(HTTP)", "spring.cloud.consul.discovery.heartbeat.enabled=true");
+        assertThat(refused.body())
+                .contains("no checker of the group default", "spring.cloud.consul.discovery.heartbeat.enabled=true");
         assertThat(send("service/register", body("30s").replace("orders", "or ders"))
                         .statusCode())
                 .isEqualTo(400);
@@ -309,6 +320,102 @@ final class ConsulRegistrationTest {
             assertThat(refused.statusCode()).isEqualTo(501);
             assertThat(refused.body()).contains("set consul.registration to on");
         }
+    }
+
+    @Test
+    void checkersSetTheStatusOfAServiceWithoutATtl() {
+        registerProbed();
+        assertThat(instance(O1).getStatus()).isEqualTo(Status.STATUS_STARTING);
+        assertThat(state().leases().size()).isZero();
+        assertThat(new AgentIndex().all(state())).singleElement().matches(instance -> !instance.isOverdue(state()));
+        assertThat(send(PASS, "").body()).contains("a check with a TTL");
+
+        reportTimeout("down");
+
+        for (String list : List.of(AGENT + "checks", "/v1/health/checks/orders")) {
+            assertThat(port.json(list).toString())
+                    .contains("\"critical\"", "\"Type\":\"http\"", "\"Output\":\"timeout, seen by alpha\"");
+        }
+        put("service/deregister/o1", "");
+        assertThat(port.json(AGENT + "services")).hasToString("{}");
+    }
+
+    @Test
+    void repeatedRegistrationKeepsTheVerdictOnlyForTheSameCheck() {
+        registerProbed();
+        reportTimeout("up");
+        long before = logIndex();
+
+        put("service/register", PROBED);
+        assertThat(logIndex()).isEqualTo(before);
+
+        put("service/register", PROBED.replace("{}", "{\"a\":\"b\"}"));
+        assertThat(instance(O1).getStatus()).isEqualTo(Status.STATUS_UP);
+        assertThat(instance(O1).getMetadataMap()).containsKeys("a", CheckResult.METADATA_KEY);
+
+        put("service/register", PROBED.replace("/health", "/ready"));
+        assertThat(instance(O1).getStatus()).isEqualTo(Status.STATUS_STARTING);
+        assertThat(instance(O1).getMetadataMap()).doesNotContainKey(CheckResult.METADATA_KEY);
+    }
+
+    @Test
+    void applicationThatWasDownStartsAnewAlsoWhileNoCheckerRuns() {
+        registerProbed();
+        reportTimeout("down");
+        long incarnation = instance(O1).getIncarnation();
+        assertThat(port.status("DELETE", "/v1/services/checker.default/alpha?namespace=muster", ""))
+                .isEqualTo(200);
+
+        put("service/register", PROBED);
+
+        assertThat(instance(O1).getStatus()).isEqualTo(Status.STATUS_STARTING);
+        assertThat(instance(O1).getIncarnation()).isGreaterThan(incarnation);
+    }
+
+    @Test
+    void maintenanceOutlastsAChangeOfTheKindOfCheck() {
+        register("30s");
+        put("service/maintenance/o1?enable=true", "");
+
+        registerProbed();
+        assertThat(instance(O1).getStatus()).isEqualTo(Status.STATUS_DRAINING);
+        await().until(() -> state().leases().size() == 0);
+
+        put("service/maintenance/o1?enable=false", "");
+        assertThat(instance(O1).getStatus()).isEqualTo(Status.STATUS_STARTING);
+        assertThat(instance(O1).getMetadataMap()).containsKey(Check.METADATA_KEY);
+
+        register("30s");
+        put(PASS, "");
+        assertThat(instance(O1).getStatus()).isEqualTo(Status.STATUS_UP);
+        assertThat(instance(O1).getMetadataMap()).doesNotContainKey(Check.METADATA_KEY);
+    }
+
+    @Test
+    void metadataHasToLeaveRoomForAResult() {
+        registerProbed();
+
+        assertThat(send("service/register", PROBED.replace("{}", "{\"a\":\"" + "x".repeat(3_700) + "\"}"))
+                        .body())
+                .contains("at most 4096 bytes");
+    }
+
+    private void registerProbed() {
+        port.register("checker.default/alpha?namespace=muster", "");
+        put("service/register", PROBED);
+    }
+
+    /** Writes what a checker would. */
+    private void reportTimeout(String status) {
+        Map<String, String> metadata = new HashMap<>(instance(O1).getMetadataMap());
+        metadata.put(
+                CheckResult.METADATA_KEY,
+                CheckResult.of(CheckProblem.TIMEOUT, "alpha").toJson());
+        HttpResponse<String> response = port.send(
+                "PATCH",
+                "/v1/services/orders/" + O1,
+                new Gson().toJson(Map.of("status", status, "metadata", metadata)));
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     private static String body(String ttl) {

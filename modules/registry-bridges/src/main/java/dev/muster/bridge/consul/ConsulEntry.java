@@ -28,8 +28,9 @@ public record ConsulEntry(String agent, String id, Check check, Map<String, Addr
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
     /**
-     * A check with a time to live.
+     * The check of the registration.
      *
+     * @param ttlMillis its time to live; 0 if checkers run it, and then there are neither leases nor heartbeats
      * @param lease a lease without instances, which each heartbeat renews: the check has missed its TTL if the lease has ended
      * @param reported what the last heartbeat said
      * @param removes whether the client wants the instance to be removed when the check has been critical for some time
@@ -41,9 +42,14 @@ public record ConsulEntry(String agent, String id, Check check, Map<String, Addr
             Objects.requireNonNull(id);
             Objects.requireNonNull(reported);
             Objects.requireNonNull(ignored);
-            if (ttlMillis < Limits.MIN_TTL_MILLIS || ttlMillis > Limits.MAX_TTL_MILLIS) {
+            if (ttlMillis != 0 && (ttlMillis < Limits.MIN_TTL_MILLIS || ttlMillis > Limits.MAX_TTL_MILLIS)) {
                 throw new IllegalArgumentException("ttlMillis: " + ttlMillis + " (expected: the TTL of a lease)");
             }
+        }
+
+        /** Whether the client sends heartbeats. If not, checkers probe the instance. */
+        public boolean hasTtl() {
+            return ttlMillis != 0;
         }
     }
 
@@ -86,7 +92,7 @@ public record ConsulEntry(String agent, String id, Check check, Map<String, Addr
 
     /** The status of the check while the instance serves. An operator can let it serve after a critical heartbeat. */
     public CheckStatus servingStatus() {
-        return check.reported == CheckStatus.WARNING ? CheckStatus.WARNING : CheckStatus.PASSING;
+        return check.hasTtl() && check.reported == CheckStatus.WARNING ? CheckStatus.WARNING : CheckStatus.PASSING;
     }
 
     /** Adds the tagged addresses to a service in a response, if there are any. */

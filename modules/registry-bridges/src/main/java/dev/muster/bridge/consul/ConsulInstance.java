@@ -111,14 +111,14 @@ final class ConsulInstance {
         String checkId = registration.map(entry -> entry.check().id()).orElse("service:" + id);
         String name =
                 registration.isPresent() ? "Service '" + instance.getKey().getService() + "' check" : "Muster status";
-        String type = registration.isPresent() ? "ttl" : "";
+        String type = CheckTexts.type(instance).orElse(registration.isPresent() ? "ttl" : "");
         JsonObject check = new JsonObject();
         check.addProperty("Node", endpoint.getHost());
         check.addProperty("CheckID", drains ? "_service_maintenance:" + id : checkId);
         check.addProperty("Name", drains ? "Service Maintenance Mode" : name);
         check.addProperty("Status", status());
         check.addProperty("Notes", "");
-        check.addProperty("Output", "");
+        check.addProperty("Output", drains ? "" : CheckTexts.output(instance));
         check.addProperty("ServiceID", id);
         check.addProperty("ServiceName", instance.getKey().getService());
         check.add("ServiceTags", array(tags));

@@ -8,6 +8,8 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
 
 /**
  * An application that registers itself as Spring Cloud does it. Prints twice a second which instances it knows, in one line:
@@ -16,6 +18,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
  */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @EnableAutoConfiguration
+@RestController
 public class DiscoveringApplication {
     private static final long INTERVAL_MILLIS = 500;
 
@@ -33,6 +36,12 @@ public class DiscoveringApplication {
             }
             TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
         }
+    }
+
+    /** The page that Spring Cloud Consul names in its check by default. */
+    @GetMapping("/actuator/health")
+    public String health() {
+        return "UP";
     }
 
     private static List<String> known(DiscoveryClient discovery) {

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import dev.muster.bridge.ConsulTags;
 import dev.muster.bridge.Instances;
 import dev.muster.bridge.consul.CheckStatus;
+import dev.muster.bridge.consul.CheckTexts;
 import dev.muster.core.RegistryState;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
@@ -51,7 +52,10 @@ final class AgentForms {
         for (Registered instance : instances) {
             String id = instance.entry().check().id();
             String name = "Service '" + instance.record().service().service() + "' check";
-            JsonObject check = check(instance, id, name, "ttl", instance.checkStatus(state));
+            Instance listed = instance.record().toInstance();
+            JsonObject check =
+                    check(instance, id, name, CheckTexts.type(listed).orElse("ttl"), instance.checkStatus(state));
+            check.addProperty("Output", CheckTexts.output(listed));
             String ignored = instance.entry().check().ignored();
             if (!ignored.isEmpty()) {
                 check.addProperty("Notes", "the other checks of the service are not run: " + ignored);

@@ -31,9 +31,11 @@ import java.util.function.Supplier;
 /**
  * Changes instances for one client of Consul. Thread-safe.
  *
- * <p>An instance has two leases, and a heartbeat renews both with one keep-alive. It is registered under a long one, whose end
+ * <p>An instance with a TTL has two leases, and a heartbeat renews both with one keep-alive. It is registered under a long one, whose end
  * removes it. The short one has the TTL of the check and no instance. When that has ended, the leader marks the instance as down,
  * and the next heartbeat gets a new one. So no node measures a time of its own, and checks have all guarantees of leases.
+ *
+ * <p>An instance without a TTL has no lease, see {@link ProbedRegistration}.
  *
  * <p>Maintenance is the status DRAINING, whoever has set it. Heartbeats and registrations leave it as it is.
  *
@@ -72,15 +74,22 @@ final class AgentWrites {
             checkUnique(state, posted.entry());
             Optional<Registered> before =
                     agent.findService(state, posted.entry().id());
+            if (!posted.entry().check().hasTtl()) {
+                return ProbedRegistration.of(posted, before, state)
+                        .map(request ->
+                                before.isEmpty() ? send(request) : replace(before.get(), posted, () -> send(request)))
+                        .orElseGet(AgentWrites::done);
+            }
             if (before.isEmpty()) {
-                CheckStatus check = posted.entry().check().reported();
                 return register(
-                        posted, check == CheckStatus.CRITICAL ? Status.STATUS_STARTING : Status.STATUS_UP, check);
+                        posted, posted.firstStatus(), posted.entry().check().reported());
             }
             Registered current = before.get();
+            Supplier<CompletableFuture<Void>> register =
+                    () -> register(posted, current.record().status(), current.checkStatus(state));
             boolean isSame = posted.equalsRegistered(current, state) && Agent.owns(state, caller.identity(), current);
             return (isSame ? renew(current) : CompletableFuture.completedFuture(false))
-                    .thenCompose(renewed -> renewed ? done() : replace(current, posted, current.checkStatus(state)));
+                    .thenCompose(renewed -> renewed ? done() : replace(current, posted, register));
         });
     }
 
@@ -113,9 +122,8 @@ final class AgentWrites {
         }
     }
 
-    private CompletableFuture<Void> replace(Registered before, PostedService posted, CheckStatus check) {
-        Supplier<CompletableFuture<Void>> register =
-                () -> register(posted, before.record().status(), check);
+    private CompletableFuture<Void> replace(
+            Registered before, PostedService posted, Supplier<CompletableFuture<Void>> register) {
         return before.record().key().equals(posted.name())
                 ? register.get().thenRun(() -> revokeLeases(before))
                 : deregister(before).thenCompose(removed -> register.get());
@@ -144,6 +152,11 @@ final class AgentWrites {
                 .thenAccept(registered -> {});
     }
 
+    private CompletableFuture<Void> send(RegisterRequest request) {
+        checkNotAbandoned();
+        return caller.call(RegistryGrpc.getRegisterMethod(), request).thenAccept(registered -> {});
+    }
+
     /** Removes an instance. */
     CompletableFuture<?> deregister(String id) {
         return retry(() -> agent.newest().thenCompose(state -> deregister(agent.service(state, id))), MAX_ATTEMPTS);
@@ -164,7 +177,10 @@ final class AgentWrites {
         return retry(
                 () -> agent.newest().thenCompose(state -> {
                     Registered instance = agent.service(state, id);
-                    Status status = enable ? Status.STATUS_DRAINING : status(instance.checkStatus(state));
+                    // Only a checker knows whether a check without a result has run.
+                    Status afterwards =
+                            instance.hasTtl() ? status(instance.checkStatus(state)) : Status.STATUS_STARTING;
+                    Status status = enable ? Status.STATUS_DRAINING : afterwards;
                     return enable == instance.isInMaintenance() ? done() : update(instance, status, instance.entry());
                 }),
                 MAX_ATTEMPTS);
@@ -174,6 +190,7 @@ final class AgentWrites {
     CompletableFuture<?> heartbeat(String checkId, CheckStatus reported) {
         return retry(
                 () -> agent.findCheck(caller.state(), checkId)
+                        .filter(Registered::hasTtl)
                         .map(CompletableFuture::completedFuture)
                         .orElseGet(() -> agent.newest().thenApply(state -> agent.check(state, checkId)))
                         .thenCompose(instance -> heartbeat(instance, reported)),
@@ -183,6 +200,9 @@ final class AgentWrites {
     /** {@code seen} may be outdated. The answer of the leader says which state to compare it with. */
     private CompletableFuture<Void> heartbeat(Registered seen, CheckStatus reported) {
         ConsulEntry.Check check = seen.entry().check();
+        if (!check.hasTtl()) {
+            throw Rejection.invalid("CheckID", check.id(), "a check with a TTL; checkers set the status of this one");
+        }
         KeepAliveRequest.Builder leases = KeepAliveRequest.newBuilder().addLeases(check.lease());
         if (reported != CheckStatus.CRITICAL || !check.removes()) {
             leases.addLeases(seen.record().lease());
@@ -231,10 +251,14 @@ final class AgentWrites {
                 .thenAccept(updated -> {});
     }
 
-    private CompletableFuture<Long> grant(int ttlMillis) {
+    private void checkNotAbandoned() {
         if (isAbandoned.getAsBoolean()) {
             throw Rejection.of(Reason.REASON_UNAVAILABLE, "the client has closed its connection");
         }
+    }
+
+    private CompletableFuture<Long> grant(int ttlMillis) {
+        checkNotAbandoned();
         return caller.call(
                         LeasesGrpc.getGrantMethod(),
                         GrantLeaseRequest.newBuilder().setTtlMillis(ttlMillis).build())

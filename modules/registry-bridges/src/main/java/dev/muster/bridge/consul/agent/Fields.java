@@ -53,6 +53,10 @@ record Fields(String path, JsonObject object) {
         return Optional.of(text(path + name, value(name))).filter(text -> !text.isEmpty());
     }
 
+    boolean isTrue(String name) {
+        return text(name).orElse("").equals("true");
+    }
+
     /** Returns a whole number from 1 to the maximum. */
     Optional<Integer> number(String name, int max) {
         return text(name).filter(text -> !text.equals("0")).map(text -> {

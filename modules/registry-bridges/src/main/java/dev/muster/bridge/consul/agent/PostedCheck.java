@@ -4,8 +4,10 @@ package dev.muster.bridge.consul.agent;
 import com.google.common.collect.Comparators;
 import dev.muster.bridge.consul.CheckStatus;
 import dev.muster.bridge.consul.ConsulEntry;
+import dev.muster.config.check.Check;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
+import dev.muster.v1.Endpoint;
 import dev.muster.v1.Reason;
 import java.time.Duration;
 import java.util.List;
@@ -14,12 +16,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which of the checks in a registration counts: the one with a TTL. This registry runs no checks itself. Immutable.
+ * Decides which of the checks in a registration counts: the one with a TTL, or else the only one, which checkers run. Immutable.
  *
  * @param check the check, still without its lease
- * @param removalMillis the time after the last heartbeat after which the instance is removed
+ * @param removalMillis the time after the last heartbeat after which the instance is removed; 0 without a TTL
+ * @param probe what checkers do; empty with a TTL
  */
-record PostedCheck(ConsulEntry.Check check, int removalMillis) {
+record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedProbe> probe) {
+    /** The advice for a client whose check nobody can run. */
+    static final String USE_TTL =
+            "add a check such as {\"TTL\":\"30s\"} and send heartbeats; with Spring Cloud Consul, set"
+                    + " spring.cloud.consul.discovery.heartbeat.enabled=true";
+
+    static final String CRITICAL_TIME = "DeregisterCriticalServiceAfter";
+
     private static final String TTL = "TTL";
     /** The fields that make a check one that Consul runs. */
     private static final List<String> OTHER_KINDS = List.of(
@@ -28,10 +38,10 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis) {
     private static final Duration MIN_TTL = Duration.ofMillis(Limits.MIN_TTL_MILLIS);
     private static final Duration MAX_TTL = Duration.ofMillis(Limits.MAX_TTL_MILLIS);
     /** As in Consul. */
-    private static final Duration MIN_CRITICAL_TIME = Duration.ofMinutes(1);
+    static final Duration MIN_CRITICAL_TIME = Duration.ofMinutes(1);
 
-    /** Reads the checks of the service with this id. */
-    static PostedCheck of(Fields service, String serviceId) {
+    /** Reads the checks of the service with this id and this endpoint. */
+    static PostedCheck of(Fields service, String serviceId, Endpoint main) {
         Fields single = service.object("Check");
         List<Fields> checks = Stream.concat(
                         Stream.of(single)
@@ -39,10 +49,13 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis) {
                                         hasTtl(check) || !kinds(List.of(check)).isEmpty()),
                         service.objects("Checks").stream())
                 .toList();
+        if (checks.stream().noneMatch(PostedCheck::hasTtl)) {
+            return probed(checks, serviceId, main);
+        }
         Fields check = withTtl(checks);
         String defaultId = "service:" + serviceId + (checks.size() == 1 ? "" : ":" + (checks.indexOf(check) + 1));
         Duration ttl = ttl(check);
-        Optional<Duration> criticalTime = check.duration("DeregisterCriticalServiceAfter");
+        Optional<Duration> criticalTime = check.duration(CRITICAL_TIME);
         Duration removal = criticalTime
                 .map(time -> ttl.plus(Comparators.max(time, MIN_CRITICAL_TIME)))
                 .orElse(MAX_TTL);
@@ -51,10 +64,36 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis) {
                         check.text("CheckID").orElse(defaultId),
                         (int) ttl.toMillis(),
                         0,
-                        check.has("Status") ? status(check) : CheckStatus.CRITICAL,
+                        firstStatus(check),
                         criticalTime.isPresent(),
                         kinds(checks)),
-                (int) Comparators.min(removal, MAX_TTL).toMillis());
+                (int) Comparators.min(removal, MAX_TTL).toMillis(),
+                Optional.empty());
+    }
+
+    private static PostedCheck probed(List<Fields> checks, String serviceId, Endpoint main) {
+        String kinds = kinds(checks);
+        Check.Kind kind = Stream.of(Check.Kind.values())
+                .filter(each -> checks.size() == 1 && each.name().equals(kinds))
+                .findFirst()
+                .orElseThrow(() -> Rejection.of(
+                        Reason.REASON_INVALID,
+                        "the service has no check with a TTL"
+                                + (kinds.isEmpty()
+                                        ? ""
+                                        : ", and checkers run only a single check by HTTP, TCP or GRPC (it has "
+                                                + checks.size() + ": " + kinds + ")")
+                                + "; " + USE_TTL));
+        Fields check = checks.get(0);
+        String id = check.text("CheckID").orElse("service:" + serviceId);
+        return new PostedCheck(
+                new ConsulEntry.Check(id, 0, 0, firstStatus(check), false, ""),
+                0,
+                Optional.of(PostedProbe.of(check, kind, main)));
+    }
+
+    private static CheckStatus firstStatus(Fields check) {
+        return check.has("Status") ? status(check) : CheckStatus.CRITICAL;
     }
 
     /** Reads the status of a check or of a heartbeat. */
@@ -66,15 +105,6 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis) {
 
     private static Fields withTtl(List<Fields> checks) {
         List<Fields> found = checks.stream().filter(PostedCheck::hasTtl).toList();
-        if (found.isEmpty()) {
-            String kinds = kinds(checks);
-            throw Rejection.of(
-                    Reason.REASON_INVALID,
-                    "the service has no check with a TTL"
-                            + (kinds.isEmpty() ? "" : ", and this registry does not run checks (" + kinds + ")")
-                            + "; add a check such as {\"TTL\":\"30s\"} and send heartbeats; with Spring Cloud Consul, set"
-                            + " spring.cloud.consul.discovery.heartbeat.enabled=true");
-        }
         if (found.size() > 1) {
             throw Rejection.invalid("checks with a TTL", found.size(), "one for each service");
         }

@@ -4,6 +4,7 @@ package dev.muster.bridge.consul.agent;
 import com.google.common.collect.Maps;
 import dev.muster.bridge.ConsulTags;
 import dev.muster.bridge.Instances;
+import dev.muster.bridge.consul.CheckStatus;
 import dev.muster.bridge.consul.ConsulEntry;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
@@ -23,7 +24,7 @@ import java.util.Map;
  *
  * @param instance the instance, without its status and its entry
  * @param entry the entry, whose check has no lease yet
- * @param removalMillis the time after the last heartbeat after which the instance is removed
+ * @param removalMillis the time after the last heartbeat after which the instance is removed; 0 without a TTL
  */
 record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
     /** Reads a registration. {@code namespace} counts unless the body names one; empty means the default. */
@@ -33,24 +34,30 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
         String id = posted.text("ID").orElse(service);
         InstanceName name = new InstanceName(
                 ServiceName.of(posted.text("Namespace").orElse(namespace), service), Registered.instanceId(id, agent));
-        PostedCheck check = PostedCheck.of(posted, id);
         Map<String, String> metadata = metadata(posted);
-        Instance instance = Instance.newBuilder()
+        Endpoint main = endpoint(posted, agent, Boolean.parseBoolean(metadata.get("secure")));
+        PostedCheck check = PostedCheck.of(posted, id, main);
+        Instance.Builder instance = Instance.newBuilder()
                 .setKey(name.toProto())
-                .addEndpoints(endpoint(posted, agent, Boolean.parseBoolean(metadata.get("secure"))))
+                .addEndpoints(main)
                 .setZone(metadata.getOrDefault("zone", ""))
                 .setVersion(metadata.getOrDefault("version", ""))
                 .setWeight(posted.object("Weights")
                         .number("Passing", Limits.MAX_WEIGHT)
                         .orElse(Limits.DEFAULT_WEIGHT))
-                .putAllMetadata(metadata)
-                .build();
+                .putAllMetadata(metadata);
+        check.probe().ifPresent(probe -> probe.addTo(instance));
         return new PostedService(
-                instance, new ConsulEntry(agent, id, check.check(), addresses(posted)), check.removalMillis());
+                instance.build(), new ConsulEntry(agent, id, check.check(), addresses(posted)), check.removalMillis());
     }
 
     InstanceName name() {
         return InstanceName.of(instance.getKey());
+    }
+
+    /** The status of an instance that is new. */
+    Status firstStatus() {
+        return entry.check().reported() == CheckStatus.CRITICAL ? Status.STATUS_STARTING : Status.STATUS_UP;
     }
 
     /** Returns the instance to register. */
@@ -77,9 +84,7 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
 
     private static void refuseServiceMesh(Fields posted) {
         Fields connect = posted.object("Connect");
-        if (posted.has("Kind")
-                || connect.has("SidecarService")
-                || connect.text("Native").orElse("").equals("true")) {
+        if (posted.has("Kind") || connect.has("SidecarService") || connect.isTrue("Native")) {
             throw Rejection.of(
                     Reason.REASON_UNSUPPORTED,
                     "this registry has no service mesh; register the service without Kind and Connect");

@@ -5,6 +5,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
 import dev.muster.bridge.consul.CheckStatus;
 import dev.muster.bridge.consul.ConsulEntry;
+import dev.muster.config.check.CheckResult;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
@@ -56,12 +57,22 @@ public record Registered(InstanceRecord record, ConsulEntry entry) {
         return isMissed(state) && record.status() != Status.STATUS_DOWN && !isInMaintenance();
     }
 
+    boolean hasTtl() {
+        return entry.check().hasTtl();
+    }
+
     boolean isInMaintenance() {
         return record.status() == Status.STATUS_DRAINING;
     }
 
     /** The status of the check. Outside of maintenance, it agrees with the status of the instance. */
     CheckStatus checkStatus(RegistryState state) {
+        if (isInMaintenance() && !hasTtl()) {
+            boolean fails = CheckResult.in(record.toInstance().getMetadataMap())
+                    .filter(result -> result.reachedBy().isEmpty())
+                    .isPresent();
+            return fails ? CheckStatus.CRITICAL : CheckStatus.PASSING;
+        }
         if (isInMaintenance()) {
             return isMissed(state) ? CheckStatus.CRITICAL : entry.check().reported();
         }
@@ -69,6 +80,6 @@ public record Registered(InstanceRecord record, ConsulEntry entry) {
     }
 
     private boolean isMissed(RegistryState state) {
-        return state.leases().get(entry.check().lease()) == null;
+        return hasTtl() && state.leases().get(entry.check().lease()) == null;
     }
 }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.bridge.consul.ConsulEntry;
+import dev.muster.config.check.Check;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.Validation;
+import dev.muster.v1.Instance;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.Status;
 import java.util.List;
@@ -49,7 +51,19 @@ final class PostedServiceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'Check':null                         | no check with a TTL; add a check
-            'Check':{'GRPC':'h:80'}              | does not run checks (GRPC)
+            'Check':{'Args':['true']}            | only a single check by HTTP, TCP or GRPC (it has 1: Args)
+            'Check':{'TCP':'h:1'},'Checks':[{'TCP':'h:2'}]        | (it has 2: TCP)
+            'Check':{'TCP':'h:1','GRPC':'h:2'}                    | (it has 1: TCP, GRPC)
+            'Check':{'GRPC':'h:80'}                               | the Address of the service, 10.0.0.5
+            'Check':{'HTTP':'http://localhost/'}                  | the Address of the service, 10.0.0.5
+            'Check':{'HTTP':'http://me:secret@10.0.0.5/'}         | the Address of the service, 10.0.0.5
+            'Check':{'TCP':'10.0.0.5'}                            | a port at
+            'Check':{'TCP':'10.0.0.5:65536'}                      | a port at
+            'Check':{'HTTP':'10.0.0.5/health'}                    | a URL with
+            'Check':{'HTTP':'http://10.0.0.5/a b'}                | Check.HTTP: path
+            'Check':{'HTTP':'http://10.0.0.5','Method':'POST'}    | another Method than GET
+            'Check':{'HTTP':'http://10.0.0.5','Header':{'a':[]}}  | do not support Header
+            'Check':{'TCP':'10.0.0.5:80','Timeout':'11s'}         | at most 10s
             'Checks':[{'TTL':'5s'}]              | one for each service
             'Check':{'TTL':'61m'}                | at most 1h
             'Check':{'TTL':'30'}                 | Check.TTL
@@ -68,6 +82,39 @@ final class PostedServiceTest {
         assertThatThrownBy(() -> read("{'Name':'orders','Port':80,'Check':{'TTL':'30s'}," + field + "}"))
                 .isInstanceOf(Rejection.class)
                 .hasMessageContaining(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'HTTP':'http://10.0.0.5/a?b=c#d','Header':{},'Method':'GET' | http://80             | http=http, path=/a?b=c
+            'HTTP':'HTTP://10.0.0.5:81?b'                               | http://80 http://81   | http=check, path=/?b
+            'HTTP':'https://10.0.0.5','TLSSkipVerify':true              | http://80 https://443 | http=check, verify=false
+            'GRPC':'10.0.0.5:80/a.B'                                    | http://80             | grpc=http, service=a.B
+            'GRPC':'10.0.0.5:80','GRPCUseTLS':true                      | http://80 grpcs://80  | grpc=check
+            'TCP':'10.0.0.5:80','Interval':'1ms'                        | http://80             | tcp=http, every=1s
+            'TCP':'10.0.0.5:80','FailuresBeforeCritical':3              | http://80             | tcp=http, failures=3 of 3
+            'TCP':'10.0.0.5:80','DeregisterCriticalServiceAfter':'5s'   | http://80             | tcp=http, remove-after=1m
+            'TCP':'10.0.0.5:80','Timeout':'','SuccessBeforePassing':0   | http://80             | tcp=http, timeout=10s, passes=1
+            """)
+    void checkWithoutATtlBecomesOneForCheckers(String check, String endpoints, String keys) {
+        Instance instance = read("{'Name':'orders','Port':80,'Check':{'Timeout':'2s','SuccessBeforePassing':2," + check
+                        + "}}")
+                .instance();
+
+        assertThat(instance.getEndpointsList())
+                .map(each -> each.getProtocol() + "://" + each.getPort())
+                .containsExactly(endpoints.split(" "));
+        assertThat(Check.parse(instance.getMetadataOrThrow(Check.METADATA_KEY)).fields())
+                .hasToString("{" + keys + "}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fd00::5, [FD00:0::5]", "orders_1.example, Orders_1.example"})
+    void checkMaySpellTheAddressDifferently(String address, String inCheck) {
+        PostedService posted = read("{'Name':'orders','Port':80,'Address':'%s','Check':{'HTTP':'http://%s:81'}}"
+                .formatted(address, inCheck));
+
+        assertThat(posted.instance().getEndpoints(1).getHost()).isEqualTo(address);
     }
 
     @Test

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul.agent;
+
+import com.google.common.collect.Comparators;
+import com.google.common.net.HostAndPort;
+import com.google.common.net.InetAddresses;
+import dev.muster.config.Values;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.InvalidCheckException;
+import dev.muster.core.Rejection;
+import dev.muster.v1.Endpoint;
+import dev.muster.v1.Instance;
+import dev.muster.v1.Reason;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A check by HTTP, TCP or gRPC in a registration, converted for checkers. What they would run differently is refused. Immutable.
+ *
+ * @param endpoint what is probed: the main endpoint of the instance, or a further one at the same host
+ */
+record PostedProbe(Check check, Endpoint endpoint) {
+    private static final String FURTHER_ENDPOINT = "check";
+    private static final Pattern URL = Pattern.compile("(?i)(https?)://([^/?#]*)/?([^#]*)(?:#.*)?");
+    private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
+
+    /** Where a probe goes. {@code keys} are those of the check that depend on its kind. */
+    private record Target(String protocol, String address, int defaultPort, Map<String, String> keys) {}
+
+    /** Reads a check of this kind. {@code main} is the endpoint of the service. */
+    static PostedProbe of(Fields posted, Check.Kind kind, Endpoint main) {
+        refuseOtherRequests(posted);
+        Target target = target(posted, kind);
+        Endpoint further = main.toBuilder()
+                .setName(FURTHER_ENDPOINT)
+                .setProtocol(target.protocol())
+                .setPort(ownPort(posted.path() + kind, target, main.getHost()))
+                .build();
+        Check check = check(posted, kind, target, main);
+        return further.getPort() == main.getPort()
+                        && check.usesTls(further.getProtocol()) == check.usesTls(main.getProtocol())
+                ? new PostedProbe(check, main)
+                : new PostedProbe(check(posted, kind, target, further), further);
+    }
+
+    /** The error does not repeat a value, because headers contain secrets. */
+    private static void refuseOtherRequests(Fields posted) {
+        if (!posted.text("Method").orElse("GET").equals("GET")
+                || !posted.object("Header").object().isEmpty()
+                || posted.has("Body")
+                || posted.has("TLSServerName")
+                || posted.isTrue("TCPUseTLS")) {
+            throw Rejection.of(
+                    Reason.REASON_INVALID,
+                    "checkers do not support Header, Body, TLSServerName, TCPUseTLS, or another Method than GET; remove that from the check, or use a check with a TTL");
+        }
+    }
+
+    private static Target target(Fields posted, Check.Kind kind) {
+        String text = posted.text(kind.name()).orElseThrow();
+        String verify = Boolean.toString(!posted.isTrue("TLSSkipVerify"));
+        return switch (kind) {
+            case TCP -> new Target("tcp", text, 0, Map.of());
+            case GRPC -> {
+                String[] parts = text.split("/", 2);
+                yield new Target(
+                        posted.isTrue("GRPCUseTLS") ? "grpcs" : "grpc",
+                        parts[0],
+                        0,
+                        Map.of("service", parts.length > 1 ? parts[1] : "", "verify", verify));
+            }
+            case HTTP -> {
+                Matcher url = URL.matcher(text);
+                if (!url.matches()) {
+                    throw Rejection.invalid(posted.path() + kind, text, "a URL with http:// or https://");
+                }
+                String protocol = url.group(1).toLowerCase(Locale.ROOT);
+                yield new Target(
+                        protocol,
+                        url.group(2),
+                        protocol.equals("https") ? HTTPS_PORT : HTTP_PORT,
+                        Map.of("path", "/" + url.group(3), "verify", verify));
+            }
+        };
+    }
+
+    /** Returns the port of the target, which has to be at this host. */
+    private static int ownPort(String field, Target target, String host) {
+        try {
+            HostAndPort address = HostAndPort.fromString(target.address()).withDefaultPort(target.defaultPort());
+            if (canonical(address.getHost()).equals(canonical(host)) && address.getPort() != 0) {
+                return address.getPort();
+            }
+        } catch (IllegalArgumentException malformed) {
+            // The error is the same as for another host.
+        }
+        throw Rejection.invalid(
+                field,
+                target.address(),
+                "a port at the Address of the service, " + host + "; checkers run on other hosts");
+    }
+
+    private static String canonical(String host) {
+        return InetAddresses.isInetAddress(host)
+                ? InetAddresses.toAddrString(InetAddresses.forString(host))
+                : host.toLowerCase(Locale.ROOT);
+    }
+
+    private static Check check(Fields posted, Check.Kind kind, Target target, Endpoint endpoint) {
+        Map<String, String> keys = new HashMap<>(target.keys());
+        keys.put(kind.key(), endpoint.getName());
+        time(posted, "Interval", Check.MIN_EVERY, Check.MAX_EVERY).ifPresent(time -> keys.put("every", time));
+        // The longest timeout is the default of Consul.
+        keys.put(
+                "timeout",
+                time(posted, "Timeout", Check.MIN_TIMEOUT, Check.MAX_TIMEOUT).orElse(Values.text(Check.MAX_TIMEOUT)));
+        time(posted, PostedCheck.CRITICAL_TIME, PostedCheck.MIN_CRITICAL_TIME, Check.MAX_REMOVE_AFTER)
+                .ifPresent(time -> keys.put("remove-after", time));
+        posted.number("FailuresBeforeCritical", Check.MAX_PROBES)
+                .ifPresent(count -> keys.put("failures", count.toString()));
+        keys.put(
+                "passes",
+                posted.number("SuccessBeforePassing", Check.MAX_PROBES)
+                        .orElse(1)
+                        .toString());
+        try {
+            return Check.of(keys);
+        } catch (InvalidCheckException e) {
+            throw Rejection.of(Reason.REASON_INVALID, posted.path() + kind + ": " + e.getMessage());
+        }
+    }
+
+    /** As in Consul, a time below the minimum counts as the minimum. */
+    private static Optional<String> time(Fields posted, String name, Duration min, Duration max) {
+        return posted.duration(name).map(time -> {
+            if (time.compareTo(max) > 0) {
+                throw Rejection.invalid(
+                        posted.path() + name, posted.text(name).orElseThrow(), "at most " + Values.text(max));
+            }
+            return Values.text(Comparators.max(time, min));
+        });
+    }
+
+    /** Gives the instance this check. */
+    void addTo(Instance.Builder instance) {
+        instance.putMetadata(Check.METADATA_KEY, check.toJson());
+        if (!instance.getEndpointsList().contains(endpoint)) {
+            instance.addEndpoints(endpoint);
+        }
+    }
+}

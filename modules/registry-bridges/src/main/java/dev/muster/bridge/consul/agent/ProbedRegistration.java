@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.bridge.consul.agent;
+
+import dev.muster.bridge.RunningCheckers;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckResult;
+import dev.muster.config.check.Checkers;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import dev.muster.core.Validation;
+import dev.muster.core.name.ServiceName;
+import dev.muster.v1.Instance;
+import dev.muster.v1.Reason;
+import dev.muster.v1.RegisterRequest;
+import dev.muster.v1.Status;
+import java.util.Optional;
+
+/** Decides what the registration of a service without a TTL writes. Its instance has no lease, and checkers set its status. Stateless. */
+final class ProbedRegistration {
+    private static final String LONGEST_RESULT = "x".repeat(CheckResult.MAX_BYTES - CheckResult.METADATA_KEY.length());
+
+    private ProbedRegistration() {}
+
+    /**
+     * Returns the request; nothing if the instance is registered just so.
+     *
+     * @throws Rejection if the check is new and no checker would run it, or if the metadata has no room for a result
+     */
+    static Optional<RegisterRequest> of(PostedService posted, Optional<Registered> before, RegistryState state) {
+        Instance.Builder next = posted.with(posted.firstStatus(), posted.entry()).toBuilder();
+        Validation.forFeatureLevel(state.featureLevel())
+                .register(request(next.clone().putMetadata(CheckResult.METADATA_KEY, LONGEST_RESULT)));
+        Optional<Instance> same =
+                before.map(known -> known.record().toInstance()).filter(known -> hasSameCheck(known, next.build()));
+        if (same.isEmpty()) {
+            requireChecker(state, posted.name().service());
+            if (before.filter(Registered::isInMaintenance).isPresent()) {
+                next.setStatus(Status.STATUS_DRAINING);
+            }
+            return Optional.of(request(next));
+        }
+        Instance current = same.get();
+        if (current.getStatus() == Status.STATUS_DOWN) {
+            // Probably a new process. As a new incarnation, it is not removed for the failures of the former one.
+            return Optional.of(request(next.setStatus(Status.STATUS_STARTING)));
+        }
+        next.setStatus(current.getStatus());
+        if (current.containsMetadata(CheckResult.METADATA_KEY)) {
+            next.putMetadata(CheckResult.METADATA_KEY, current.getMetadataOrThrow(CheckResult.METADATA_KEY));
+        }
+        return next.getWeight() == current.getWeight() && next.getMetadataMap().equals(current.getMetadataMap())
+                ? Optional.empty()
+                : Optional.of(request(next));
+    }
+
+    private static boolean hasSameCheck(Instance current, Instance posted) {
+        return current.getLease() == 0
+                && current.getKey().equals(posted.getKey())
+                && current.getEndpointsList().equals(posted.getEndpointsList())
+                && current.getMetadataOrDefault(Check.METADATA_KEY, "")
+                        .equals(posted.getMetadataOrThrow(Check.METADATA_KEY));
+    }
+
+    private static void requireChecker(RegistryState state, ServiceName service) {
+        if (!new RunningCheckers(state).cover(Checkers.DEFAULT_GROUP, service)) {
+            throw Rejection.of(
+                    Reason.REASON_INVALID,
+                    "no checker of the group " + Checkers.DEFAULT_GROUP + " runs the checks of " + service
+                            + "; start 'muster checker', or " + PostedCheck.USE_TTL);
+        }
+    }
+
+    private static RegisterRequest request(Instance.Builder instance) {
+        return RegisterRequest.newBuilder().setInstance(instance).build();
+    }
+}
