@@ -164,6 +164,24 @@ groups:
             'muster events ls --type keeper-lost' names the host. Its processes may still run, but they are not listed, and nothing
             restarts them. Start the keeper there. If the host was removed, silence this alert for a week.
 
+      - alert: MusterChecksNotRun
+        expr: max by (job, state) (muster_checks{state=~"unattended|rejected"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value }} health checks that nobody runs ({{ $labels.state }})."
+          description: >-
+            Their instances keep their status, also if they fail. 'muster doctor' names the groups without a checker, and the checks
+            that are invalid or not allowed.
+
+      - alert: MusterChecksFail
+        expr: max by (job, state) (muster_checks{state=~"failing|disputed"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value }} health checks that do not pass ({{ $labels.state }})."
+          description: "'muster doctor' names the instances and the reasons. Remove an instance whose program was given up."
+
       # Compares with the value 10 minutes ago. If no node was reached then, with the last one before.
       - alert: MusterInstancesDropped
         expr: >-

@@ -25,6 +25,10 @@ tests:
       # One attempt fails, and the process is restarted.
       - {series: 'muster_backups{job="m", instance="a", state="good"}', values: '2x1209 1x3 2x436 1x5 2x142'}
       - {series: 'muster_backups{job="m", instance="a", state="failing"}', values: '0x1209 1x3 0x585'}
+      # The only checker is restarted, and so is a target.
+      - {series: 'muster_checks{job="m", instance="a", state="passing"}', values: '9x1800'}
+      - {series: 'muster_checks{job="m", instance="a", state="unattended"}', values: '0x1209 9x3 0x586'}
+      - {series: 'muster_checks{job="m", instance="a", state="failing"}', values: '0x1209 1x8 0x581'}
       # The follower is restarted.
       - {series: 'muster_followed_backups{job="m", instance="a", state="current"}', values: '1x1209 0x3 1x586'}
       - {series: 'muster_followed_backups{job="m", instance="a", state="ended"}', values: '0x1209 1x3 0x586'}
@@ -60,6 +64,10 @@ tests:
       - {series: 'muster_followed_backups{job="m", instance="a", state="ended"}', values: '0x1000 1x799'}
       - {series: 'muster_instances{job="m", instance="a"}', values: '100x1730 50x69'}
       - {series: 'muster_keepers{job="m", instance="a"}', values: '3x1000 2x799'}
+      - {series: 'muster_checks{job="m", instance="a", state="unattended"}', values: '0x1000 1x799'}
+      - {series: 'muster_checks{job="m", instance="a", state="rejected"}', values: '0x1000 1x799'}
+      - {series: 'muster_checks{job="m", instance="a", state="failing"}', values: '0x1000 1x799'}
+      - {series: 'muster_checks{job="m", instance="a", state="disputed"}', values: '0x1000 1x799'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 29h
@@ -79,6 +87,8 @@ tests:
           - {labels: '{alertname="MusterFollowedBackupLags"}', value: 1}
           - {labels: '{alertname="MusterInstancesDropped"}', value: 1}
           - {labels: '{alertname="MusterKeeperLost"}', value: 1}
+          - {labels: '{alertname="MusterChecksNotRun"}', value: 2}
+          - {labels: '{alertname="MusterChecksFail"}', value: 2}
     alert_rule_test:
       - eval_time: 29h
         alertname: MusterBackupFails

@@ -4,6 +4,7 @@ package dev.muster.server;
 import dev.muster.config.HostPort;
 import dev.muster.config.node.Member;
 import dev.muster.core.RegistryState;
+import dev.muster.server.check.CheckCensus;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.founding.Founding;
 import dev.muster.server.founding.RemovalDetector;
@@ -64,6 +65,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MusterServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MusterServer.class);
+    private static final Duration CENSUS_INTERVAL = Duration.ofSeconds(5);
 
     private static final Duration MEMBERSHIP_CHECK_INTERVAL = Duration.ofSeconds(2);
 
@@ -86,6 +88,7 @@ public final class MusterServer implements AutoCloseable {
     private final Bridges bridges;
     private final HttpPorts http;
     private final List<String> warnings = new ArrayList<>();
+    private volatile List<String> checkWarnings = List.of();
     private volatile @Nullable RaftReplica replica;
     private volatile @Nullable RegistryServices services;
     private volatile @Nullable HealthMonitor healthMonitor;
@@ -125,7 +128,11 @@ public final class MusterServer implements AutoCloseable {
     }
 
     private List<String> warnings(StandbyCheck standby) {
-        return Stream.of(warnings.stream(), tls.expiryWarning(Instant.now()).stream(), standby.warnings().stream())
+        return Stream.of(
+                        warnings.stream(),
+                        tls.expiryWarning(Instant.now()).stream(),
+                        standby.warnings().stream(),
+                        checkWarnings.stream())
                 .flatMap(each -> each)
                 .toList();
     }
@@ -203,10 +210,17 @@ public final class MusterServer implements AutoCloseable {
                 space,
                 founding.self().clientAddress(),
                 this::taskFailed);
+        watchChecks(started);
         reports.serve(started);
         reports.add("started version " + Version.CURRENT + " with storage id " + identity.storageId() + " after "
                 + (folder.cleanlyClosed() ? "an orderly stop" : "a first start or a crash"));
         started.repairs().forEach(reports::add);
+    }
+
+    /** Only the leader warns, so that the status of a cluster has each warning once. */
+    private void watchChecks(RaftReplica started) {
+        CheckCensus census = new CheckCensus(started::state);
+        loop.every(CENSUS_INTERVAL, () -> checkWarnings = started.leadership().leads() ? census.warnings() : List.of());
     }
 
     private static void refuseIfReplaced(StandbyCheck standby) throws InterruptedException {

@@ -14,6 +14,9 @@ import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterLock;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckProblem;
+import dev.muster.config.check.CheckResult;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
@@ -70,6 +73,27 @@ final class ConsoleTest {
                     row.getAsJsonArray().get(1).getAsString());
         }
         assertThat(shown).isEqualTo(metadata);
+    }
+
+    @Test
+    @Tag("long")
+    void failingCheckIsShownAndThatNobodyRunsIt(TestCluster cluster) {
+        ServiceInstance instance = instance("checked", 1)
+                .status(InstanceStatus.DOWN)
+                .metadata(
+                        CheckResult.METADATA_KEY,
+                        CheckResult.of(CheckProblem.REFUSED, "alpha").toJson());
+        Check check = Check.of(Map.of("tcp", instance.endpoints().get(0).name()));
+        MusterClient client = cluster.client();
+        client.writeDirect(Change.register(instance.metadata(Check.METADATA_KEY, check.toJson())));
+
+        Browser browser = open(cluster.node(1), "services/default/checked");
+
+        browser.awaitText("its check fails (refused, seen by alpha); no checker of the group default runs its check");
+        browser.awaitText("It returns when its check passes");
+        browser.awaitText("1 health check does not run");
+        client.writeDirect(Change.deregister(instance.key()));
+        await().until(browser::text, text -> !text.contains("does not run"));
     }
 
     @Test

@@ -112,6 +112,16 @@ public final class InstanceRecord {
         return common == other.common;
     }
 
+    /** Whether version and metadata contain these bytes anywhere. Saves parsing the instances that lack an entry. */
+    public boolean mentions(byte[] text) {
+        for (int from = 0; from + text.length <= common.length; from++) {
+            if (common[from] == text[0] && Arrays.equals(common, from, from + text.length, text, 0, text.length)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Parses the instance. Every call creates a new object. */
     public Instance toInstance() {
         try {

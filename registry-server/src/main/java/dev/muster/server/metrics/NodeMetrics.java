@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.metrics;
 
+import dev.muster.bridge.RunningCheckers;
 import dev.muster.core.RegistryState;
-import dev.muster.core.catalog.Catalog;
 import dev.muster.server.backup.BackupFolders;
+import dev.muster.server.check.CheckCensus;
 import dev.muster.v1.StatusResponse;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -35,7 +37,7 @@ public final class NodeMetrics {
     private final MetricsPage page;
     private volatile Supplier<Map<String, Instant>> certificates = Map::of;
     private volatile IntSupplier keepers = () -> 0;
-    private volatile Supplier<Catalog> backups = () -> RegistryState.empty().catalog();
+    private volatile Supplier<RegistryState> state = RegistryState::empty;
 
     /** {@code version} is the release of this node. */
     public NodeMetrics(String version) {
@@ -70,7 +72,8 @@ public final class NodeMetrics {
                 "muster_backups",
                 "Folders with regular backups that are listed, by the result of the last attempt.",
                 series -> {
-                    BackupFolders.Regular counts = BackupFolders.regular(backups.get());
+                    BackupFolders.Regular counts =
+                            BackupFolders.regular(state.get().catalog());
                     series.call(counts.good(), "good");
                     series.call(counts.failing(), "failing");
                 },
@@ -79,17 +82,19 @@ public final class NodeMetrics {
                 "muster_backup_due_timestamp_seconds",
                 "When the next regular backup is or was due, in the folder where that is earliest. 0 without such backups.",
                 series -> series.call(
-                        (double) BackupFolders.regular(backups.get()).due()));
+                        (double) BackupFolders.regular(state.get().catalog()).due()));
         factory.gauge(
                 "muster_followed_backups",
                 "Folders of followed backups, by whether they keep up, are behind, or have lost their process.",
                 series -> {
-                    BackupFolders.Followed counts = BackupFolders.followed(backups.get());
+                    BackupFolders.Followed counts =
+                            BackupFolders.followed(state.get().catalog());
                     series.call(counts.current(), "current");
                     series.call(counts.stale(), "stale");
                     series.call(counts.ended(), "ended");
                 },
                 "state");
+        addChecks(factory);
         registry.register(status);
         Info.builder()
                 .name("muster_build_info")
@@ -97,6 +102,20 @@ public final class NodeMetrics {
                 .labelNames("version")
                 .register(registry)
                 .setLabelValues(version);
+    }
+
+    private void addChecks(MetricFactory factory) {
+        CheckCensus census = new CheckCensus(() -> state.get());
+        factory.gauge(
+                "muster_checks",
+                "Health checks of instances, by their result or by why they do not run.",
+                series -> census.counts()
+                        .forEach((each, count) -> series.call(count, each.name().toLowerCase(Locale.ROOT))),
+                "state");
+        factory.gauge(
+                "muster_checkers",
+                "Checkers of all groups that run.",
+                series -> series.call(new RunningCheckers(state.get()).count()));
     }
 
     /** The metrics of the replicated log. */
@@ -129,9 +148,9 @@ public final class NodeMetrics {
         keepers = current;
     }
 
-    /** Shows the backups that are registered in this catalog from now on. */
-    public void followBackups(Supplier<Catalog> current) {
-        backups = current;
+    /** Shows the backups and the health checks of this state from now on. */
+    public void followState(Supplier<RegistryState> current) {
+        state = current;
     }
 
     /** Shows these times from now on; {@code expiry} returns them for the uses {@code node} and {@code authority}. */

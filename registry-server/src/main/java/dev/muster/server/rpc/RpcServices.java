@@ -170,7 +170,7 @@ public final class RpcServices {
             ServiceEntry keepers = backend.replica().state().catalog().service("muster", "keeper");
             return keepers == null ? 0 : keepers.size();
         });
-        metrics.followBackups(() -> backend.replica().state().catalog());
+        metrics.followState(backend.replica()::state);
     }
 
     /** The identity of this node. */

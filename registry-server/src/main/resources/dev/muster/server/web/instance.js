@@ -7,7 +7,7 @@ import { explain } from './explanation.js';
 import { html } from './html.js';
 import { isLock } from './locks.js';
 import { Action, Facts, HostLink, Level, Link, Literal, Time } from './parts.js';
-import { REASONS, levelOf } from './reasons.js';
+import { REASONS, levelOf, nextStep } from './reasons.js';
 import { hostAndPort } from './text.js';
 
 const SHOWN_EVENTS = 50;
@@ -69,7 +69,7 @@ const Data = ({ title, instance }) => html`
 export function view({ lines: [line, ...older], events }, { segments: [, namespace, service, id] }) {
   return html`
     <p><${Link} to=${['services', namespace, service]} text=${`All instances of ${service}`} /></p>
-    <${Explanation} line=${line} next=${REASONS[line.reason][2]} />
+    <${Explanation} line=${line} next=${nextStep(line)} />
     ${line.registered && !isLock(line) && html`<${StatusAction} instance=${line} />`}
     ${line.endpoints && html`<${Data} title=${line.registered ? 'Data' : 'Last known data'} instance=${line} />`}
     ${older.length > 0 && html`<h2>Earlier processes</h2>`}

@@ -25,6 +25,17 @@ const ORDER = Object.keys(REASONS);
 
 const DAY_MILLIS = 86_400_000;
 
+/** The next steps for an instance whose status comes from checkers, and not from its process. */
+const CHECKED_STEPS = {
+  down: 'See that its program runs, and that the checkers reach it. It returns when its check passes.',
+  starting: 'It serves when its check passes. If it stays like this, run muster doctor.',
+};
+
+/** The declaration of the check that checkers run for an instance, if it has one. */
+const checkOf = ({ lease, metadata }) => !lease && metadata?.['muster.check'];
+
+export const nextStep = (line) => (checkOf(line) && CHECKED_STEPS[line.reason]) || REASONS[line.reason][2];
+
 export const levelOf = ({ reason }) => REASONS[reason][1];
 
 /** Whether an event is from the last day. */

@@ -4,7 +4,7 @@ import { explain } from './explanation.js';
 import { Field } from './field.js';
 import { html } from './html.js';
 import { HostLink, Level, Link, Literal, Time } from './parts.js';
-import { REASONS, byTrouble, isLost, levelOf } from './reasons.js';
+import { REASONS, byTrouble, isLost, levelOf, nextStep } from './reasons.js';
 import { setParameters } from './route.js';
 import { Table } from './table.js';
 import { count, hostAndPort, localTime, shortName } from './text.js';
@@ -42,7 +42,7 @@ const columns = (namespace, service) => [
     title: 'Why',
     style: 'why',
     cell: (line) => html`<span class="sentence"><${Literal} text=${line.explanation} /></span>
-      ${needsAction(line) && html`<span class="hint">Next: ${REASONS[line.reason][2]}</span>`}`,
+      ${needsAction(line) && html`<span class="hint">Next: ${nextStep(line)}</span>`}`,
   },
   { title: 'Since', cell: ({ event }) => event && html`<${Time} at=${event.time} />` },
   {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
+import dev.muster.bridge.RunningCheckers;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
@@ -52,7 +53,14 @@ record Explainer(EventHistory history, RegistryState state, LookupRequest reques
                                     byLease(anyExpired, EventType.EVENT_TYPE_KEEPER_LOST),
                                     (holds, lostKeepers) -> new ServiceHistory(events, holds, lostKeepers)
                                             .of(registered, this::isHeld, request.getId()));
-                });
+                })
+                .thenApply(this::withChecks);
+    }
+
+    private List<Explanation> withChecks(List<Explanation> explanations) {
+        return explanations.stream()
+                .map(new CheckExplanation(new RunningCheckers(state))::addTo)
+                .toList();
     }
 
     private boolean isHeld(InstanceRecord instance) {

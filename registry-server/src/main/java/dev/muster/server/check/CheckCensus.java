@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.check;
+
+import dev.muster.bridge.RunningCheckers;
+import dev.muster.config.check.Check;
+import dev.muster.core.RegistryState;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.name.InstanceName;
+import dev.muster.v1.Instance;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Counts the health checks in the registry. Decodes an instance only when it has changed. Thread-safe. */
+public final class CheckCensus {
+    private static final byte[] KEY = Check.METADATA_KEY.getBytes(StandardCharsets.UTF_8);
+    private static final int NAMED_GROUPS = 3;
+
+    private record Known(String group, CheckState state) {}
+
+    private final Supplier<RegistryState> newest;
+    private final Map<InstanceName, Known> checks = new HashMap<>();
+    private long revision;
+
+    /** The revisions of the supplied states never fall. */
+    public CheckCensus(Supplier<RegistryState> newest) {
+        this.newest = newest;
+    }
+
+    /** Returns the number of checks in each state, also if it is 0. */
+    public Map<CheckState, Integer> counts() {
+        Map<CheckState, Integer> counts = new EnumMap<>(CheckState.class);
+        groupsByState().forEach((state, groups) -> counts.put(state, groups.size()));
+        return counts;
+    }
+
+    /** Returns a sentence for each reason why checks do not run. They name no services, because the status of a node is public. */
+    public List<String> warnings() {
+        Map<CheckState, List<String>> groups = groupsByState();
+        return Stream.concat(
+                        warning(
+                                groups.getOrDefault(CheckState.UNATTENDED, List.of()),
+                                "no checker is responsible; start 'muster checker' for each group, and see that --service covers all services"),
+                        warning(
+                                groups.getOrDefault(CheckState.REJECTED, List.of()),
+                                "invalid or not allowed; correct the check or --allow ('muster doctor' names the instances that you may read)"))
+                .toList();
+    }
+
+    private static Stream<String> warning(List<String> groups, String reason) {
+        List<String> distinct = groups.stream().distinct().sorted().toList();
+        String names = distinct.stream().limit(NAMED_GROUPS).collect(Collectors.joining(", "))
+                + (distinct.size() > NAMED_GROUPS ? " and others" : "");
+        String count = groups.size() == 1 ? "1 health check does" : groups.size() + " health checks do";
+        return groups.isEmpty() ? Stream.of() : Stream.of(count + " not run (group " + names + "): " + reason);
+    }
+
+    /** Returns the group of each check. */
+    private synchronized Map<CheckState, List<String>> groupsByState() {
+        RegistryState state = newest.get();
+        update(state);
+        RunningCheckers checkers = new RunningCheckers(state);
+        Map<CheckState, List<String>> groups = new EnumMap<>(CheckState.class);
+        Stream.of(CheckState.values()).forEach(each -> groups.put(each, new ArrayList<>()));
+        checks.forEach((name, check) -> {
+            CheckState now = checkers.cover(check.group(), name.service()) ? check.state() : CheckState.UNATTENDED;
+            Objects.requireNonNull(groups.get(now)).add(check.group());
+        });
+        return groups;
+    }
+
+    private void update(RegistryState state) {
+        if (state.revision() == revision) {
+            return;
+        }
+        checks.keySet().removeIf(name -> {
+            InstanceRecord current = state.catalog().instance(name);
+            return current == null || current.modifyRevision() > revision;
+        });
+        for (ServiceEntry service : state.catalog().services()) {
+            if (service.revision() > revision && service.leased() < service.size()) {
+                service.unordered().forEach(this::addIfChanged);
+            }
+        }
+        revision = state.revision();
+    }
+
+    private void addIfChanged(InstanceRecord record) {
+        if (record.modifyRevision() > revision && record.lease() == 0 && record.mentions(KEY)) {
+            Instance instance = record.toInstance();
+            String declaration = instance.getMetadataMap().get(Check.METADATA_KEY);
+            if (declaration != null) {
+                checks.put(record.key(), new Known(Check.groupOf(declaration), CheckState.of(instance)));
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import dev.muster.bridge.RunningCheckers;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckResult;
+import dev.muster.config.check.InvalidCheckException;
+import dev.muster.core.name.InstanceName;
+import dev.muster.v1.Endpoint;
+import dev.muster.v1.Explanation;
+import dev.muster.v1.Instance;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/** Adds to an explanation what is known of the health check of its instance. Immutable. */
+record CheckExplanation(RunningCheckers checkers) {
+    Explanation addTo(Explanation explanation) {
+        Instance instance = explanation.getInstance();
+        String declaration = instance.getMetadataMap().get(Check.METADATA_KEY);
+        if (declaration == null) {
+            return explanation;
+        }
+        StringJoiner text = new StringJoiner("; ").add(explanation.getExplanation());
+        Optional<CheckResult> result = CheckResult.in(instance.getMetadataMap());
+        String group = Check.groupOf(declaration);
+        if (!explanation.getRegistered()) {
+            result.ifPresent(last -> text.add("the last result of its check was: " + last.text()));
+        } else if (instance.getLease() != 0) {
+            text.add("nobody runs its check, because it has a lease");
+        } else {
+            fault(declaration, instance)
+                    .or(() -> result.map(CheckResult::sentence))
+                    .ifPresent(text::add);
+            if (!checkers.cover(group, InstanceName.of(instance.getKey()).service())) {
+                text.add("no checker of the group " + group + " runs its check, so its status stays as it is");
+            }
+        }
+        return explanation.toBuilder().setExplanation(text.toString()).build();
+    }
+
+    /** The result of a checker says only that a check is invalid, and not why. */
+    private static Optional<String> fault(String declaration, Instance instance) {
+        try {
+            var unused = Check.parse(declaration)
+                    .requireEndpoint(instance.getEndpointsList().stream()
+                            .map(Endpoint::getName)
+                            .toList());
+            return Optional.empty();
+        } catch (InvalidCheckException e) {
+            return Optional.of("its check is invalid: " + e.getMessage());
+        }
+    }
+}
