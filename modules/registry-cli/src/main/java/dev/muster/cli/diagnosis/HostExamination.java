@@ -163,8 +163,12 @@ final class HostExamination {
         ClusterNodes nodes = ClusterNodes.queryEndpoints(client.cluster());
         boolean reachable = !ClusterAvailability.isUnreachable(nodes.answers());
         BackupReports backups = RegisteredBackups.reports(client, nodes.answers(), Instant.now());
-        return new Cluster(
-                nodes.withoutOutsiders().nodes(), reachable ? shown(nodes) : List.of(), backups, settings.tls());
+        List<Finding> found = new ArrayList<>();
+        if (reachable) {
+            found.addAll(shown(nodes));
+            found.addAll(CheckFindings.of(client));
+        }
+        return new Cluster(nodes.withoutOutsiders().nodes(), found, backups, settings.tls());
     }
 
     /** Returns what the status of the nodes shows. */

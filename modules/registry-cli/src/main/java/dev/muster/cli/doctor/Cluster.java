@@ -12,7 +12,7 @@ import java.util.Optional;
  * What the nodes of the cluster have answered. Immutable.
  *
  * @param nodes the nodes that were asked, which are the only ones that the checks contact
- * @param findings what the status of the nodes shows, except for nodes that do not answer
+ * @param findings what the status of the nodes and the health checks show, except for nodes that do not answer
  * @param backups the registered backups
  * @param tls the certificates of the caller; empty for plaintext
  */

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.diagnosis;
+
+import dev.muster.cli.doctor.Finding;
+import dev.muster.cli.doctor.Severity;
+import dev.muster.client.Consistency;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceSummary;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckResult;
+import dev.muster.config.check.Checkers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Names the instances whose health check does not pass, as far as the caller may read them. That checks do not run is also a warning in
+ * the status of the leader, which needs no permission. Stateless.
+ */
+final class CheckFindings {
+    private static final String SUBJECT = "checks";
+    private static final int MAX_SERVICES = 1_000;
+    private static final int MAX_NAMED = 10;
+
+    private CheckFindings() {}
+
+    static List<Finding> of(MusterClient client) {
+        try {
+            // Without checkers, all results are outdated.
+            boolean hasCheckers = client.services(Checkers.NAMESPACE, Consistency.LOCAL)
+                    .anyMatch(each -> each.serving() > 0
+                            && Checkers.group(each.namespace(), each.service()).isPresent());
+            return hasCheckers ? read(client) : List.of();
+        } catch (MusterException e) {
+            return e.reason() == MusterException.Reason.PERMISSION_DENIED
+                    ? List.of()
+                    : List.of(note(
+                            "the results of health checks could not be read: " + e.detail(),
+                            "correct the other findings, and run this again"));
+        }
+    }
+
+    private static List<Finding> read(MusterClient client) {
+        List<ServiceSummary> troubleFirst = client.services("", Consistency.LOCAL)
+                .sorted(Comparator.comparing(service -> service.serving() == service.instances()))
+                .toList();
+        List<Finding> all = troubleFirst.stream()
+                .limit(MAX_SERVICES)
+                .map(service -> LookupQuery.of(service.service())
+                        .namespace(service.namespace())
+                        .withNotServing()
+                        .consistency(Consistency.LOCAL))
+                .flatMap(query -> client.lookup(query).instances().stream())
+                .filter(instance ->
+                        instance.listing().lease() == 0 && instance.metadata().containsKey(Check.METADATA_KEY))
+                .flatMap(instance ->
+                        CheckResult.in(instance.metadata()).map(result -> finding(instance, result)).stream())
+                .sorted(Comparator.comparing(Finding::severity))
+                .toList();
+        List<Finding> shown = new ArrayList<>(all.subList(0, Math.min(all.size(), MAX_NAMED)));
+        if (all.size() > MAX_NAMED) {
+            shown.add(note(
+                    "these are " + MAX_NAMED + " of " + all.size() + " health checks that do not pass",
+                    "see 'muster services ls' and 'muster explain'"));
+        }
+        if (troubleFirst.size() > MAX_SERVICES) {
+            shown.add(note(
+                    "the health checks of only " + MAX_SERVICES + " of " + troubleFirst.size() + " services were read",
+                    "the metric muster_checks counts all"));
+        }
+        return shown;
+    }
+
+    /** A target that is ill is only a note, because the registry then works as it should. */
+    private static Finding finding(ServiceInstance instance, CheckResult result) {
+        String problem = instance.key() + ": " + result.sentence();
+        if (result.problem().isNotRun()) {
+            return new Finding(
+                    Severity.WARNING,
+                    SUBJECT,
+                    problem,
+                    "correct the check as 'muster explain' says, or add its address to --allow of the checkers");
+        }
+        return result.reachedBy().isEmpty()
+                ? note(problem, "see that its program runs and answers")
+                : new Finding(
+                        Severity.WARNING,
+                        SUBJECT,
+                        problem,
+                        "examine the network between " + result.seenBy() + " and the instance");
+    }
+
+    private static Finding note(String problem, String remedy) {
+        return new Finding(Severity.NOTE, SUBJECT, problem, remedy);
+    }
+}
