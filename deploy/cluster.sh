@@ -6,10 +6,10 @@ set -euo pipefail
 usage() {
   cat <<'TEXT'
 usage: cluster.sh COMMAND [N] [--dir DIR] [--nodes 3|5] [--base-port PORT] [--kept]
-                  [--secure]
+                  [--secure] [--checker]
 
   up         starts all nodes that do not run, and waits until all nodes serve
-  down       stops all nodes; their data stays
+  down       stops all nodes and the checker; their data stays
   status     shows the status of each node
   leader     prints the number of the leader
   kill N     kills node N (SIGKILL)
@@ -24,6 +24,7 @@ usage: cluster.sh COMMAND [N] [--dir DIR] [--nodes 3|5] [--base-port PORT] [--ke
   --kept            for the first "up": a keeper runs the nodes, and restarts a node that is killed or paused. It also
                     runs the units of all other manifests in DIR/units. Needs /proc.
   --secure          for the first "up": the nodes require TLS, and only the certificate DIR/tls/operator.pem has access
+  --checker         this and each later "up" also starts a checker, which runs health checks of loopback addresses
 TEXT
 }
 
@@ -32,7 +33,7 @@ fail() { say "$@"; exit "${code:-1}"; }
 
 here=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")
 muster=$here/muster
-dir=$here/target/cluster nodes='' base_port='' kept='' secure='' timeout_seconds=150
+dir=$here/target/cluster nodes='' base_port='' kept='' secure='' checker='' timeout_seconds=150
 
 port() { echo $((base_port + 10 * ($1 - 1))); }
 endpoint() { echo "127.0.0.1:$(port "$1")"; }
@@ -53,12 +54,13 @@ started_at() {
   if [[ ${fields[0]} == Z ]] && ((fields[17] <= 1)); then echo ended; else echo "${fields[19]}"; fi
 }
 
-# Sets pid and since to the process of node N. Fails if the recorded process does not exist any more.
-running() {
+# Sets pid and since to the process in a file. Fails if the recorded process does not exist any more.
+recorded() {
   pid='' since=''
-  [[ -r $dir/n$1/pid ]] && read -r pid since <"$dir/n$1/pid" || return 1
+  [[ -r $1 ]] && read -r pid since <"$1" || return 1
   is_same_process
 }
+running() { recorded "$dir/n$1/pid"; }
 is_same_process() { kill -0 "$pid" 2>/dev/null && [[ $(started_at "$pid") == "$since" ]]; }
 ended() { ! is_same_process; }
 
@@ -196,18 +198,43 @@ ready() { grep -qx "n$1"$'\t'yes < <(ask status "$(endpoint "$1")" --write-out s
 serving() { alive_or_fail "$1"; ready "$1"; }
 all_serving() { all alive_or_fail; ask status "$(endpoints)" >/dev/null 2>&1; }
 
+start_checker() {
+  if recorded "$dir/checker/pid"; then return; fi
+  mkdir -p "$dir/checker"
+  (
+    trap '' HUP
+    exec "$muster" checker --name local --allow '127.0.0.0/8:*' --endpoints "$(endpoints)"
+  ) >>"$dir/checker/log" 2>&1 </dev/null &
+  echo "$! $(started_at $!)" >"$dir/checker/pid"
+  await "the checker" checker_listed || fail "the checker is not listed; its log is $dir/checker/log"
+  say "a checker runs the health checks of 127.0.0.0/8"
+}
+
+checker_listed() {
+  recorded "$dir/checker/pid" || fail "the checker ended; its log is $dir/checker/log"
+  "$muster" services get checker.default/local --namespace muster --endpoints "$(endpoints)" >/dev/null 2>&1
+}
+
+stop_checker() {
+  recorded "$dir/checker/pid" || return 0
+  kill -TERM "$pid"
+  timeout_seconds=15 await "the checker to end" ended || kill -KILL "$pid"
+}
+
 up() {
   if [[ -n $secure ]]; then create_certificates; fi
   if [[ -n $kept ]]; then start_keeper; else all start; fi
   await "$nodes nodes to serve" all_serving ||
     fail "not all of $(endpoints) serve after $timeout_seconds s; logs are in $dir"
   say "$nodes nodes serve at $(endpoints)"
+  if [[ -n $checker || -d $dir/checker ]]; then start_checker; fi
   if [[ -n $secure ]]; then
     say "commands need: export MUSTER_CACERT=$MUSTER_CACERT MUSTER_CERT=$MUSTER_CERT MUSTER_KEY=$MUSTER_KEY"
   fi
 }
 
 down() {
+  stop_checker
   if keeper_runs; then stop_keeper; fi
   all terminate
   all stop
@@ -250,6 +277,7 @@ while (($# > 0)); do
     --base-port) base_port=${2:?}; shift ;;
     --kept) kept=kept ;;
     --secure) secure=secure ;;
+    --checker) checker=yes ;;
     [1-9]) number=$1 ;;
     *) usage >&2; code=3 fail "$1: unknown argument" ;;
   esac

@@ -75,13 +75,16 @@ if [[ -r /proc/self/stat ]] && ((${#dir} <= 80)); then
 else
   step "Starting three nodes (without a keeper: it needs /proc, and a --dir of up to 80 characters)"
 fi
-cluster up --nodes 3 --base-port "$base_port" ${kept:+"$kept"} ${secure:+--secure}
+cluster up --checker --nodes 3 --base-port "$base_port" ${kept:+"$kept"} ${secure:+--secure}
 if [[ -n $secure ]]; then
   export MUSTER_CACERT=$dir/tls/ca.pem MUSTER_CERT=$dir/tls/operator.pem MUSTER_KEY=$dir/tls/operator-key.pem
 fi
 
 step "Registering a service, and finding it through another node"
 program greet
+
+step "Checking the health of a web server that knows nothing of Muster, and stopping it"
+program check
 
 if [[ -n $kept ]]; then
   step "Writing registrations, killing the leader, and reading every acknowledged one from every node"

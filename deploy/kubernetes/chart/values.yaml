@@ -40,6 +40,8 @@ tls:
     operator: ""
     # With the common name "backup", only for regular backups. Default: FULLNAME-backup
     backup: ""
+    # With the common name "checker", only for checkers. Default: FULLNAME-checker
+    checker: ""
 
 # The DNS domain of the Kubernetes cluster, for the names in certificates.
 clusterDomain: cluster.local
@@ -132,3 +134,20 @@ backup:
   extraVolumes: []
   extraVolumeMounts: []
   initContainers: []
+
+# Pods that run the health checks of instances, see CHECKS.md.
+checker:
+  enabled: false
+  # The networks and ports that they may probe. Required. For example: ["10.1.0.0/16:5432,8000-8999"]
+  allow: []
+  # A second checker confirms that a target is silent.
+  replicas: 2
+  group: default
+  # Only the checks of these services, such as [default/billing*]. Default: all.
+  services: []
+  # A ConfigMap whose key ca.crt has the authorities of targets with TLS.
+  targetCaConfigMap: ""
+  resources:
+    requests: {cpu: 100m, memory: 384Mi}
+    limits: {memory: 384Mi}
+  extraEnv: []

@@ -134,7 +134,7 @@ resources:
   requests: {storage: {{ .size }}}
 {{- end }}
 
-{{/* What the pods of nodes and of backups have in common. */}}
+{{/* What all pods have in common. */}}
 {{- define "muster.pod" -}}
 automountServiceAccountToken: false
 # Variables of services have names like settings: MUSTER_PORT.

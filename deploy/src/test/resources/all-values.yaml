@@ -34,3 +34,10 @@ backup:
     - name: tools
       image: example.org/tools
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+checker:
+  enabled: true
+  allow: ["10.1.0.0/16:5432,8008", "[fd00::/8]:*"]
+  group: dmz
+  services: ["*/db*"]
+  targetCaConfigMap: company
+  extraEnv: [{name: MUSTER_TIMEOUT, value: 10s}]

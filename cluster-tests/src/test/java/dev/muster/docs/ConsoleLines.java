@@ -41,7 +41,7 @@ final class ConsoleLines implements AutoCloseable {
     private static final Map<String, String> REPLACEMENTS = Map.of(
             // This builds the project, which takes long; .ci/run tests it. The other examples need only its cluster.
             "./deploy/quickstart.sh",
-            "./deploy/cluster.sh up --base-port " + DEFAULT_PORT,
+            "./deploy/cluster.sh up --checker --base-port " + DEFAULT_PORT,
             // This would run this test again.
             "./mvnw verify",
             "");

@@ -42,11 +42,15 @@ final class Greeter implements AutoCloseable {
         return new Greeter(server);
     }
 
+    Endpoint endpoint() {
+        return new Endpoint("web", "http", "127.0.0.1", server.getAddress().getPort());
+    }
+
     /** Registers the service. The client then renews the registration. */
     void register(MusterClient client) {
-        int port = server.getAddress().getPort();
-        Registration registration = client.register(
-                ServiceInstance.of(SERVICE, "greeter-1").endpoint(new Endpoint("web", "http", "127.0.0.1", port)));
+        int port = endpoint().port();
+        Registration registration =
+                client.register(ServiceInstance.of(SERVICE, "greeter-1").endpoint(endpoint()));
         System.err.printf(
                 "  greeter-1 serves on port %d and is registered, incarnation %d%n", port, registration.incarnation());
     }

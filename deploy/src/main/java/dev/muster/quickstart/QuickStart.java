@@ -14,6 +14,7 @@ import java.util.concurrent.TimeoutException;
  *
  * <ul>
  *   <li>{@code greet} registers a service, finds it through another node, and calls it.
+ *   <li>{@code check} shows a health check that passes and then fails.
  *   <li>{@code fall} makes the {@link Demo} crash, and waits until the keeper has restarted it.
  * </ul>
  */
@@ -34,13 +35,14 @@ public final class QuickStart {
     private static int run(String step, List<String> endpoints) throws IOException, InterruptedException {
         return switch (step) {
             case "greet" -> greet(endpoints);
+            case "check" -> check(endpoints);
             case "fall" -> crashDemo(endpoints);
             default -> usage();
         };
     }
 
     private static int usage() {
-        System.err.println("usage: QuickStart greet|fall HOST:PORT,...");
+        System.err.println("usage: QuickStart greet|check|fall HOST:PORT,...");
         return INVALID;
     }
 
@@ -51,6 +53,16 @@ public final class QuickStart {
             greeter.findAndCallThrough(endpoints.get(endpoints.size() > 1 ? 1 : 0));
         }
         return OK;
+    }
+
+    private static int check(List<String> endpoints) throws IOException, InterruptedException {
+        try (MusterClient client = connect(endpoints)) {
+            CheckedServer.show(client);
+            return OK;
+        } catch (TimeoutException e) {
+            System.err.println("  " + e.getMessage());
+            return FAILED;
+        }
     }
 
     private static int crashDemo(List<String> endpoints) throws InterruptedException {

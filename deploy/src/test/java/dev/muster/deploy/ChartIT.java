@@ -70,15 +70,40 @@ final class ChartIT {
     @Test
     void wrongValuesAreRefused() throws Exception {
         Map<String, String> wrong = Map.of(
-                "replicas=10", "replicas",
-                "replica=3", "replica",
-                "backup.every=daily", "every",
-                "settings.peers=a", "settings.peers: the chart sets this key");
+                "replicas=10",
+                "replicas",
+                "replica=3",
+                "replica",
+                "backup.every=daily",
+                "every",
+                "checker.enabled=true",
+                "checker.allow: empty",
+                "checker.allow={10.1.0.0/16}",
+                "allow",
+                "settings.peers=a",
+                "settings.peers: the chart sets this key");
         for (Map.Entry<String, String> value : wrong.entrySet()) {
             Result result = shell("helm template muster chart --set " + value.getKey());
             assertThat(result.code()).as(value.getKey()).isNotZero();
             assertThat(result.text()).contains(value.getValue());
         }
+    }
+
+    @Test
+    void checkersHaveTheirOptionsAndACertificateOfTheirOwn() throws Exception {
+        Manifests chart = render(ALL_VALUES);
+        JsonObject checkers = chart.get("Deployment/registry-checker");
+
+        assertThat(texts(checkers, POD + "containers/0/args"))
+                .containsExactly(
+                        "checker",
+                        "--group=dmz",
+                        "--allow=10.1.0.0/16:5432,8008",
+                        "--allow=[fd00::/8]:*",
+                        "--service=*/db*",
+                        "--target-ca=/run/targets/ca.crt");
+        assertThat(text(checkers, POD + "volumes/1/projected/sources/0/secret/name"))
+                .isEqualTo(text(chart.get("Certificate/registry-checker"), "spec/secretName"));
     }
 
     @Test

@@ -26,7 +26,7 @@ final class ClusterScriptIT {
     private static final String LAUNCHER = """
             #!/bin/bash
             case $1 in
-              server) exec sleep 600 ;;
+              server | checker) exec sleep 600 ;;
               status) printf 'n%d\\t127.0.0.1:%d\\t%s\\t%d\\tn2\\tyes\\n' 1 7440 leader 2 2 7450 leader 3 ;
                       printf '\\t127.0.0.1:7460\\tunreachable\\t\\n' ;;
             esac
@@ -61,6 +61,20 @@ final class ClusterScriptIT {
                         peers: n1=127.0.0.1:7440,n2=127.0.0.1:7450,n3=127.0.0.1:7460
                         """.formatted(folder.toRealPath()));
         assertThat(cluster("leader").lines()).containsExactly("2");
+    }
+
+    @Test
+    void checkerStartsOnceEndsWithTheClusterAndReturnsWithIt() throws Exception {
+        assertThat(cluster("up", "--checker").text()).contains("a checker runs");
+        long first = pid("checker");
+        up();
+        assertThat(pid("checker")).isEqualTo(first);
+
+        assertThat(cluster("down").code()).isZero();
+        assertThat(processState("checker")).isIn("", "Z");
+
+        up();
+        assertThat(processState("checker")).isNotIn("", "Z");
     }
 
     @Test
@@ -201,8 +215,12 @@ final class ClusterScriptIT {
     }
 
     private long pid(int node) {
+        return pid("n" + node);
+    }
+
+    private long pid(String name) {
         try {
-            String line = Files.readString(folder.resolve("target/cluster/n" + node + "/pid"));
+            String line = Files.readString(folder.resolve("target/cluster/" + name + "/pid"));
             return Long.parseLong(line.substring(0, line.indexOf(' ')));
         } catch (IOException e) {
             return -1;
@@ -217,8 +235,12 @@ final class ClusterScriptIT {
 
     /** As in /proc; empty without a process. */
     private String processState(int node) {
+        return processState("n" + node);
+    }
+
+    private String processState(String name) {
         try {
-            String stat = Files.readString(Path.of("/proc/" + pid(node) + "/stat"));
+            String stat = Files.readString(Path.of("/proc/" + pid(name) + "/stat"));
             return stat.substring(stat.lastIndexOf(')') + 2).substring(0, 1);
         } catch (IOException e) {
             return "";
