@@ -15,15 +15,22 @@ final class Rotation {
 
     private final Map<Suite, Integer> firstDay = new HashMap<>();
 
-    /** Gives each suite the days with the least work so far. Frequent and long suites choose first. */
+    /**
+     * Gives each suite the days with the least work so far. Long suites choose first. Rare suites prefer the same day of the shortest
+     * period, so that they leave its other days to frequent ones.
+     */
     Rotation(List<Suite> suites) {
         int[] work = new int[DAYS];
-        Comparator<Suite> order = Comparator.comparingInt(Suite::days).thenComparingInt(suite -> -suite.seconds());
+        Comparator<Suite> order = Comparator.comparingInt(Suite::seconds).reversed();
+        int period = suites.stream().mapToInt(Suite::days).min().orElse(DAYS);
         for (Suite suite : suites.stream().sorted(order).toList()) {
             int first = IntStream.range(0, suite.days())
                     .boxed()
-                    .min(Comparator.comparingInt(start ->
-                            days(suite, start).map(day -> work[day]).max().orElseThrow()))
+                    .min(Comparator.<Integer>comparingInt(start -> days(suite, start)
+                                    .map(day -> work[day])
+                                    .max()
+                                    .orElseThrow())
+                            .thenComparingInt(start -> start % period))
                     .orElseThrow();
             days(suite, first).forEach(day -> work[day] += suite.seconds());
             firstDay.put(suite, first);
