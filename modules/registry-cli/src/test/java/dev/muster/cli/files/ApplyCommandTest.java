@@ -159,6 +159,14 @@ final class ApplyCommandTest {
     }
 
     @Test
+    void clientOfConsulIsNeitherExportedNorAdopted() throws IOException {
+        registry.client.writeDirect(Change.register(instance("a").metadata("muster.consul", "{}")));
+
+        assertThat(shell.run("export").data()).isEmpty();
+        assertThat(apply(write(owner, item("a", "")), "--adopt").exitCode()).isEqualTo(4);
+    }
+
+    @Test
     void onlyPruneRemovesAndMoreThanHalfNeedsYes() throws IOException {
         declare(item("a", ""), item("b", ""), item("c", ""), item("d", ""));
         assertThat(apply(write(owner, item("a", ""), item("b", "")), "--prune", "--dry-run")

@@ -32,9 +32,9 @@ public final class Export {
 
     private Export() {}
 
-    /** Whether an instance belongs into a file: it has no lease, and no owner other than a file. */
+    /** Whether an instance belongs into a file: neither its program nor another kind of owner maintains it. */
     public static boolean includes(ServiceInstance instance) {
-        return instance.listing().lease() == 0
+        return !Owner.isItsProgram(instance)
                 && Owner.of(instance)
                         .map(owner -> owner.nameInFiles().isPresent())
                         .orElse(true);

@@ -33,6 +33,11 @@ public record Owner(String text) {
         return Optional.ofNullable(instance.metadata().get(METADATA_KEY)).map(Owner::new);
     }
 
+    /** Whether a listed instance belongs to its own program. Clients of Consul have no lease if checkers run their check. */
+    public static boolean isItsProgram(ServiceInstance instance) {
+        return instance.listing().lease() != 0 || instance.metadata().containsKey("muster.consul");
+    }
+
     /** Returns the name of this owner in files; empty if no file can name it. */
     public Optional<String> nameInFiles() {
         return text.startsWith(FILE)

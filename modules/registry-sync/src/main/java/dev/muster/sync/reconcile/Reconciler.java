@@ -103,13 +103,14 @@ public final class Reconciler {
     }
 
     private boolean isOwn(ServiceInstance listed) {
-        return listed.listing().lease() == 0
+        return !Owner.isItsProgram(listed)
                 && Owner.of(listed).filter(owners::contains).isPresent();
     }
 
     private Optional<String> obstacle(ServiceInstance before, ServiceInstance after) {
-        if (before.listing().lease() != 0) {
-            return Optional.of("a process has registered it with a lease (expected: no lease); choose another id");
+        if (Owner.isItsProgram(before)) {
+            return Optional.of(
+                    "its program has registered it with a lease or as a client of Consul; choose another id");
         }
         if (!Owner.of(before).equals(Owner.of(after)) && !permits.contains(Permit.ADOPT)) {
             return Optional.of(
