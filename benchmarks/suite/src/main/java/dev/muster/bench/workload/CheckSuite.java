@@ -23,6 +23,9 @@ record CheckSuite(int checks) implements Suite {
     private static final Duration LONGEST_START = Duration.ofMinutes(10);
     private static final int MAX_INTERVALS = 3;
 
+    /** About how long an agent of Consul takes to load and report one of 10,000 services. */
+    private static final Duration CONSUL_START = Duration.ofMillis(15);
+
     @Override
     public List<String> workloads() {
         return List.of(checks + " health checks every " + Checker.EVERY.toSeconds() + " s");
@@ -36,6 +39,11 @@ record CheckSuite(int checks) implements Suite {
     @Override
     public Duration length(Scale scale) {
         return Checker.EVERY.multipliedBy(2).plus(warmUp(scale)).plus(time(scale));
+    }
+
+    @Override
+    public Duration length(Scale scale, Cluster.Kind kind) {
+        return kind.equals(ConsulCluster.KIND) ? length(scale).plus(CONSUL_START.multipliedBy(checks)) : length(scale);
     }
 
     private static Duration warmUp(Scale scale) {
