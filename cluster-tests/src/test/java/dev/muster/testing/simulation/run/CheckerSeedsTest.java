@@ -31,19 +31,10 @@ final class CheckerSeedsTest {
     private final long firstSeed = Seeds.of("simulation.seed");
 
     @Test
-    void seedsPass() {
-        run(2);
-    }
-
-    @Test
     @Tag("long")
     @Timeout(value = 12, unit = TimeUnit.HOURS)
     void manySeedsPass() {
-        run(200);
-    }
-
-    private void run(int seeds) {
-        for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("simulation.seeds", seeds); seed++) {
+        for (long seed = firstSeed; seed < firstSeed + Integer.getInteger("simulation.seeds", 200); seed++) {
             CheckedSite site = new CheckedSite(seed, seed % 10 == 0 ? 3 : Limits.FEATURE_LEVEL);
             try (site) {
                 new Course(site).run();
