@@ -41,7 +41,8 @@ public final class Batches {
     }
 
     private static int size(Change change) {
-        int size = CHANGE_BYTES + size(change.key().service()) + size(change.key().id());
+        int size =
+                CHANGE_BYTES + size(change.key().service()) + size(change.key().id());
         if (change instanceof Change.Register register) {
             ServiceInstance instance = register.instance();
             size += size(instance.zone()) + size(instance.version()) + size(instance.metadata());
