@@ -202,7 +202,8 @@ final class KubernetesIT {
                 .toArray(String[]::new);
         for (String pod : pods) {
             rack.startContainer(pod, hold);
-            await().atMost(SOON).until(() -> rack.describeProgram(pod).contains("bash -c trap"));
+            // The script that prepares the container has the same words at the end of its command line.
+            await().atMost(SOON).until(() -> rack.describeProgram(pod).contains("\nbash -c trap"));
             for (String step : List.of("prepare", "exchange")) {
                 String withInput = "bash -ec \"$0\" " + DATA + " </etc/muster/muster.backup";
                 succeeds(rack.execute(pod, "sh", "-c", withInput, scriptOfStep(step)));
