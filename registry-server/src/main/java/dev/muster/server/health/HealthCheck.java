@@ -4,6 +4,7 @@ package dev.muster.server.health;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.ReplicaException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,12 @@ final class HealthCheck {
      */
     static final int THRESHOLD = 5;
 
+    /** While a stable check may rest, one successful attempt counts for so many runs. */
+    static final int REST = 5;
+
     private final String failure;
     private final Supplier<? extends CompletableFuture<?>> attempt;
+    private final BooleanSupplier mayRest;
     private @Nullable CompletableFuture<?> running;
     private int misses;
     private int successes;
@@ -32,19 +37,29 @@ final class HealthCheck {
      * @param attempt starts an attempt; the future completes normally on success and exceptionally on failure
      */
     HealthCheck(String failure, Supplier<? extends CompletableFuture<?>> attempt) {
-        this.failure = failure;
-        this.attempt = attempt;
+        this(failure, attempt, () -> false);
     }
 
-    /** Records the result of the last attempt. Starts another attempt unless the last one is still running. */
+    /** Creates a check with expensive attempts. It makes fewer of them while it is stable and {@code mayRest} is true. */
+    HealthCheck(String failure, Supplier<? extends CompletableFuture<?>> attempt, BooleanSupplier mayRest) {
+        this.failure = failure;
+        this.attempt = attempt;
+        this.mayRest = mayRest;
+    }
+
+    /** Records the result of the last attempt. Starts another attempt unless the last one is still running, or the check rests. */
     void run() {
         CompletableFuture<?> last = running;
         if (last != null) {
             record(last);
         }
-        if (last == null || last.isDone()) {
+        if (last == null || (last.isDone() && !rests())) {
             running = attempt.get();
         }
+    }
+
+    private boolean rests() {
+        return isStable() && successes % REST != 0 && mayRest.getAsBoolean();
     }
 
     private void record(CompletableFuture<?> last) {

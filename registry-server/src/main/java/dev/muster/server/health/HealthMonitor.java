@@ -66,7 +66,7 @@ public final class HealthMonitor implements AutoCloseable {
         this.node = node;
         this.loop = new ThreadEventLoop("watch-self", failures);
         this.diskLoop = new ThreadEventLoop("watch-disk", failures);
-        this.peers = new PeerMonitor(node.replica, node.calls, node.replica::newestPing, node.reports::add);
+        this.peers = new PeerMonitor(node.replica, node.calls::status, node.replica::newestPing, node.reports::add);
     }
 
     /**
@@ -92,7 +92,7 @@ public final class HealthMonitor implements AutoCloseable {
                                 "the disk of " + node.config.data() + " has not completed a write",
                                 () -> CompletableFuture.runAsync(diskProbe::run, diskLoop)
                                         .thenRun(() -> node.health.setDiskMillis(diskProbe.latencyMillis()))),
-                        new HealthCheck("this node has not answered at " + address, () -> node.calls.status(address))),
+                        new HealthCheck("this node has not answered at " + address, () -> node.calls.status(address), () -> !isLeader())),
                 reactions,
                 leadership);
         SlowDiskPolicy slowDisk = new SlowDiskPolicy(diskProbe::latencyMillis, leadership, node.reports::add);

@@ -25,11 +25,18 @@ final class MemberProbe {
      * @param attempt starts an attempt; the future completes normally on success and exceptionally on failure
      * @param failure describes the failure; the report appends its duration ("... for 5 s")
      * @param recovery describes the recovery
+     * @param mayRest whether fewer attempts are enough, see {@link HealthCheck#REST}
      */
     record Probe(
             Function<Peer, CompletableFuture<?>> attempt,
             Function<Peer, String> failure,
-            Function<Peer, String> recovery) {}
+            Function<Peer, String> recovery,
+            Predicate<Peer> mayRest) {
+        /** A check that never rests. */
+        Probe(Function<Peer, CompletableFuture<?>> attempt, Function<Peer, String> failure, Function<Peer, String> recovery) {
+            this(attempt, failure, recovery, peer -> false);
+        }
+    }
 
     private final String event;
     private final Probe probe;
@@ -61,7 +68,7 @@ final class MemberProbe {
             HealthCheck check = checks.computeIfAbsent(
                     member,
                     added -> new HealthCheck(
-                            probe.failure().apply(added), () -> probe.attempt().apply(added)));
+                            probe.failure().apply(added), () -> probe.attempt().apply(added), () -> probe.mayRest().test(added)));
             check.run();
             if (check.isFailing() && reportsFailures.getAsBoolean() && reported.add(member)) {
                 report.accept(event + ": " + check.problem());

@@ -2,7 +2,6 @@
 package dev.muster.server.health;
 
 import dev.muster.server.health.MemberProbe.Probe;
-import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.v1.StatusResponse;
@@ -30,7 +29,7 @@ final class PeerMonitor {
     }
 
     private final Replica replica;
-    private final PeerCalls calls;
+    private final Function<String, CompletableFuture<StatusResponse>> statusAt;
     private final Function<Peer, CompletableFuture<Duration>> raftPings;
     private final Map<Peer, Observations> members = new ConcurrentHashMap<>();
 
@@ -42,16 +41,17 @@ final class PeerMonitor {
     /**
      * Creates a monitor that has not run yet.
      *
+     * @param statusAt requests the status at the address of a client port
      * @param raftPings returns the newest ping of a member's Raft port, with the round-trip time
      * @param report writes a text to the log of this node and to the event log of the cluster
      */
     PeerMonitor(
             Replica replica,
-            PeerCalls calls,
+            Function<String, CompletableFuture<StatusResponse>> statusAt,
             Function<Peer, CompletableFuture<Duration>> raftPings,
             Consumer<String> report) {
         this.replica = replica;
-        this.calls = calls;
+        this.statusAt = statusAt;
         this.raftPings = raftPings;
         String self = replica.node();
         this.clientPorts = new MemberProbe(
@@ -59,7 +59,8 @@ final class PeerMonitor {
                 new Probe(
                         this::requestStatus,
                         peer -> "node " + peer.node() + " has not answered at " + peer.clientAddress(),
-                        peer -> "node " + peer.node() + " answers again"),
+                        peer -> "node " + peer.node() + " answers again",
+ this::isIdleAndConnected),
                 this::isLeader,
                 report);
         this.raftPorts = new MemberProbe(
@@ -126,9 +127,18 @@ final class PeerMonitor {
                 .collect(Collectors.toMap(StatusResponse::getNode, StatusResponse::getDiskMillis, (a, b) -> a));
     }
 
+    /**
+     * Calls for the status are the main cost of an idle cluster. The check of the log needs them while entries are written, and that of
+     * the Raft port to tell a broken link from a stopped member.
+     */
+    private boolean isIdleAndConnected(Peer peer) {
+        return observations(peer).status.getAppliedIndex() >= replica.progress().commitIndex()
+                && raftPorts.passing().contains(peer);
+    }
+
     private CompletableFuture<?> requestStatus(Peer peer) {
         Observations observations = observations(peer);
-        return calls.status(peer.clientAddress()).thenAccept(status -> observations.status = status);
+        return statusAt.apply(peer.clientAddress()).thenAccept(status -> observations.status = status);
     }
 
     private CompletableFuture<?> ping(Peer peer) {

@@ -22,6 +22,7 @@ import dev.muster.server.rpc.service.LocalNode;
 import dev.muster.server.rpc.service.NodeInfo;
 import dev.muster.server.rpc.service.PeerDirectory;
 import dev.muster.server.tls.NodeTls;
+import dev.muster.v1.StatusResponse;
 import dev.muster.v1.UnreachablePort;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -30,6 +31,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +46,7 @@ final class PeerMonitorTest {
     private final List<String> reports = new ArrayList<>();
     private final RaftPortPinger raftPorts = new RaftPortPinger(new PeerConnector(PeerSecurity.PLAINTEXT));
     private final PeerMonitor monitor =
-            new PeerMonitor(leader, calls, peer -> raftPorts.ping(peer.raftAddress()), reports::add);
+            new PeerMonitor(leader, calls::status, peer -> raftPorts.ping(peer.raftAddress()), reports::add);
     private final RpcServer clientPort = RpcServer.open(
             RpcConfig.at(loopback(0)),
             new LocalNode(new NodeInfo("n2", "disk-2", "group-1", "1.0-test"), new NodeHealth(), (PeerDirectory)
@@ -105,6 +109,29 @@ final class PeerMonitorTest {
         }
         assertThat(reports).hasSize(1);
         assertThat(reports.get(0)).doesNotContain("Exception", "REASON_", "\n");
+    }
+
+    @Test
+    void idleNodeIsAskedRarelyAndIsNoBrokenLinkWhenItStops() {
+        AtomicInteger questions = new AtomicInteger();
+        var answer = new AtomicReference<>(CompletableFuture.completedFuture(StatusResponse.newBuilder()
+                .setAppliedIndex(leader.progress().commitIndex())
+                .build()));
+        PeerMonitor idle = new PeerMonitor(
+                leader,
+                address -> answer.get().whenComplete((status, failure) -> questions.incrementAndGet()),
+                peer -> answer.get().thenApply(status -> Duration.ZERO),
+                reports::add);
+        for (int i = 0; i <= HealthCheck.THRESHOLD + 10 * HealthCheck.REST; i++) {
+            idle.run();
+        }
+        assertThat(questions).hasValue(HealthCheck.THRESHOLD + 11);
+
+        answer.set(CompletableFuture.failedFuture(new IOException("refused")));
+        for (int i = 0; i < HealthCheck.THRESHOLD + 3; i++) {
+            idle.run();
+        }
+        assertThat(reports).singleElement().asString().startsWith("HOST_GREY: node n2 has not answered");
     }
 
     @Test

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class HealthCheckTest {
+    private boolean answers = true;
+    private boolean mayRest = true;
+    private int attempts;
+    private final HealthCheck check = new HealthCheck("no answer", this::attempt, () -> mayRest);
+
+    @Test
+    void stableCheckRestsOnlyWhileItMay() {
+        assertThat(attemptsIn(HealthCheck.THRESHOLD)).isEqualTo(HealthCheck.THRESHOLD);
+        assertThat(attemptsIn(10 * HealthCheck.REST)).isEqualTo(10);
+        mayRest = false;
+        assertThat(attemptsIn(10)).isEqualTo(10);
+    }
+
+    @Test
+    void restingCheckFindsAFailureAndNeedsRealSuccessesToRecover() {
+        attemptsIn(HealthCheck.THRESHOLD + 1);
+        answers = false;
+        attemptsIn(HealthCheck.REST + HealthCheck.THRESHOLD);
+        assertThat(check.isFailing()).isTrue();
+
+        answers = true;
+        assertThat(attemptsIn(HealthCheck.THRESHOLD)).isEqualTo(HealthCheck.THRESHOLD);
+        assertThat(check.isStable()).isFalse();
+    }
+
+    private CompletableFuture<?> attempt() {
+        attempts++;
+        return answers
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(new IllegalStateException("refused"));
+    }
+
+    private int attemptsIn(int runs) {
+        attempts = 0;
+        for (int i = 0; i < runs; i++) {
+            check.run();
+        }
+        return attempts;
+    }
+}
