@@ -19,6 +19,9 @@ final class ReturningSessions {
     /** Longer than a client waits for one node and pauses before it tries the next one. */
     static final Duration WINDOW = Duration.ofSeconds(5);
 
+    /** A large fleet can keep itself from returning for longer than the window. Each absent session justifies this time. */
+    static final Duration TIME_OF_SESSION = Duration.ofMillis(5);
+
     /** No return lasts longer, from the start of the term. */
     static final Duration MAX_RETURN = Duration.ofMinutes(2);
 
@@ -51,6 +54,10 @@ final class ReturningSessions {
             absent.clear();
             return false;
         }
-        return returns.size() == FLEET && now - returns.element() < WINDOW.toNanos();
+        long patience = absent.size() < FLEET ? 0 : absent.size() * TIME_OF_SESSION.toNanos();
+        if (returns.size() < FLEET) {
+            return now - termStart < patience;
+        }
+        return now - returns.element() < Math.max(WINDOW.toNanos(), patience);
     }
 }

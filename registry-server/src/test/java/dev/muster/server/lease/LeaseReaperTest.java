@@ -184,6 +184,17 @@ final class LeaseReaperTest {
     }
 
     @Test
+    void aLargeFleetOfWhichNobodyReturnsHasTimeForEachSession() {
+        List<Long> fleet = sessionsOfAnEarlierTerm(3_000);
+
+        loop.advance(ReturningSessions.TIME_OF_SESSION.multipliedBy(fleet.size()).minus(TICKS));
+        assertThat(expiries()).isEmpty();
+
+        loop.advance(Duration.ofSeconds(1));
+        assertThat(fleet).noneMatch(this::exists);
+    }
+
+    @Test
     void fewReturningSessionsAndNewOnesDelayNoExpiry() {
         long dead = Replicas.opened(replica, TTL);
         List<Long> alive = new ArrayList<>(sessionsOfAnEarlierTerm(ReturningSessions.FLEET - 1));
