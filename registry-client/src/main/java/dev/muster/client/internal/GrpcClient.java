@@ -60,6 +60,7 @@ import dev.muster.client.internal.view.DiskCache;
 import dev.muster.client.internal.view.LiveView;
 import dev.muster.client.internal.view.WatchStream;
 import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.Member;
 import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
@@ -170,7 +171,8 @@ public final class GrpcClient implements MusterClient {
                 random,
                 calls.attemptTimeout(),
                 reads::lookupAtAnyNode,
-                this::fetchLeader);
+                this::fetchLeader,
+ this::membersConfirmed);
         registrations = new GrpcRegistrations(options, loop, blocking, session, random, callbacks);
         discovery = new Discovery(loop, nodePool, calls, random, session::moveToLeader);
         watchStream = new WatchStream(loop, nodePool, home, monitor, options.clientName(), backoff());
@@ -237,6 +239,12 @@ public final class GrpcClient implements MusterClient {
 
     private HomeCluster home() {
         return home;
+    }
+
+    private void membersConfirmed(List<Member> members) {
+        if (options.discovery()) {
+            discovery.confirmed(members);
+        }
     }
 
     private void refreshMembers() {

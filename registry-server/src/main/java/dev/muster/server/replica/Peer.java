@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.replica;
 
+import dev.muster.v1.Member;
+
 /**
  * A member of the cluster. Immutable.
  *
@@ -9,4 +11,15 @@ package dev.muster.server.replica;
  * @param raftAddress host:port of its Raft port
  * @param clientAddress host:port of its client port
  */
-public record Peer(String node, String storageId, String raftAddress, String clientAddress) {}
+public record Peer(String node, String storageId, String raftAddress, String clientAddress) {
+    /** This member as the API shows it while the node with this name leads. */
+    public Member toMember(String leader) {
+        return Member.newBuilder()
+                .setNode(node)
+                .setStorageId(storageId)
+                .setAddress(clientAddress)
+                .setRaftAddress(raftAddress)
+                .setLeader(node.equals(leader))
+                .build();
+    }
+}

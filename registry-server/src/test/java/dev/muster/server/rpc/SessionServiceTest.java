@@ -295,6 +295,17 @@ final class SessionServiceTest {
     }
 
     @Test
+    void unchangedMembersComeOnlyWithTheFirstKeepAlive() {
+        Client client = opened();
+        client.stream.send(ClientFrame.newBuilder().setKeepAlive(true).build());
+        client.stream.send(ClientFrame.newBuilder().setKeepAlive(true).build());
+
+        assertThat(client.stream.take(ServerFrame::hasKeepAlive).getMembersList())
+                .containsExactly(node.replica.members().get(0).toMember(node.replica.node()));
+        assertThat(client.stream.take(ServerFrame::hasKeepAlive).getMembersList()).isEmpty();
+    }
+
+    @Test
     void aSilentSessionEndsAndAHeardOneLives() {
         Client silent = new Client();
         silent.open(ClientHello.newBuilder().setGeneration(1).setTtlMillis(3_000));

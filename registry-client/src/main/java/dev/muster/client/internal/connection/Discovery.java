@@ -3,6 +3,7 @@ package dev.muster.client.internal.connection;
 
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.loop.PatientTimer;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Member;
 import dev.muster.v1.MembersRequest;
@@ -70,11 +71,18 @@ public final class Discovery {
 
     /**
      * Requests the members soon, because the known nodes may not be enough. Later requests follow at increasing
-     * intervals.
+     * intervals, until all members are known.
      */
     public void refreshSoon() {
         if (interval.compareTo(MIN_INTERVAL) > 0) {
             interval = MIN_INTERVAL;
+            schedule();
+        }
+    }
+
+    /** Takes the members that a session has reported, if any. While the client uses all of them, it need not ask. */
+    public void confirmed(List<Member> reported) {
+        if (!reported.isEmpty() && updateMembers(reported)) {
             schedule();
         }
     }
@@ -88,7 +96,7 @@ public final class Discovery {
     private void schedule() {
         cancel();
         if (!closed && !requestPending) {
-            timer = loop.schedule(interval.plusNanos(random.nextLong(interval.toNanos())), this::requestMembers);
+            timer = PatientTimer.start(loop,interval.plusNanos(random.nextLong(interval.toNanos())), this::requestMembers);
         }
     }
 
@@ -123,9 +131,16 @@ public final class Discovery {
                 }));
     }
 
-    private void updateMembers(List<Member> answer) {
+    /** Returns whether all members are in the node pool. */
+    private boolean updateMembers(List<Member> answer) {
         members = answer.stream().limit(MAX_MEMBERS).toList();
-        nodePool.retain(members.stream().map(Member::getAddress).toList());
+        List<String> addresses = members.stream().map(Member::getAddress).toList();
+        nodePool.retain(addresses);
+        boolean complete = nodePool.addresses().containsAll(addresses);
+        if (complete) {
+            interval = MAX_INTERVAL;
+        }
+        return complete;
     }
 
     /** Adds the member to the node pool if it answers at its address with the expected storage id. */

@@ -19,6 +19,7 @@ import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
 import dev.muster.v1.CloseSessionRequest;
 import dev.muster.v1.Error;
+import dev.muster.v1.Member;
 import dev.muster.v1.Reason;
 import dev.muster.v1.ReplacedInstance;
 import dev.muster.v1.Request;
@@ -89,6 +90,7 @@ public final class Session {
     private final Backoff backoff;
 
     private final Function<String, CompletableFuture<String>> fetchLeader;
+    private final Consumer<List<Member>> onMembers;
 
     private final SessionRequests requests;
     private final SilentLeaderProbe leaderProbe;
@@ -103,6 +105,8 @@ public final class Session {
     private long id;
     private long generation;
     private HistoryId history = HistoryId.NONE;
+    /** What the current stream has reported; empty with nodes of earlier releases. */
+    private List<Member> members = List.of();
 
     /**
      * Why the stream will be closed after its next keep-alive is acknowledged, which renews the lease; null if it will
@@ -125,7 +129,8 @@ public final class Session {
 
     /**
      * {@code readFallback} receives, on the event loop, lookups that the session cannot answer. {@code fetchLeader}
-     * asks the node at an address for the address of the leader.
+     * asks the node at an address for the address of the leader. {@code onMembers} receives the members each time that a
+     * node confirms them.
      */
     public Session(
             EventLoop loop,
@@ -136,7 +141,8 @@ public final class Session {
             RandomGenerator random,
             Duration readTimeout,
             Consumer<PendingRead> readFallback,
-            Function<String, CompletableFuture<String>> fetchLeader) {
+            Function<String, CompletableFuture<String>> fetchLeader,
+ Consumer<List<Member>> onMembers) {
         this.loop = loop;
         this.nodePool = nodePool;
         this.cluster = cluster;
@@ -148,6 +154,7 @@ public final class Session {
         this.lease = new SessionLease(loop, options.sessionTtl());
         this.failures = new StreamFailures(nodePool::addresses);
         this.fetchLeader = fetchLeader;
+        this.onMembers = onMembers;
         this.requests = new SessionRequests(
                 loop, options.requestTimeout(), readTimeout, readFallback, failures::suffix, new RequestOwner());
         this.leaderProbe =
@@ -310,6 +317,7 @@ public final class Session {
         generation = id == 0 ? 1 : generation + 1;
         lease.helloSent();
         errorAfterKeepAlive = null;
+        members = List.of();
         NodeStream<ClientFrame, EncodedServerFrame> opened =
                 new NodeStream<>(loop, address, this::frameReceived, this::streamEnded);
         stream = opened;
@@ -354,6 +362,8 @@ public final class Session {
             List.copyOf(listeners).forEach(listener -> listener.instanceReplaced(replaced));
         }
         if (frame.hasKeepAlive() && from.isOpen()) {
+            members = frame.getMembersCount() > 0 ? frame.getMembersList() : members;
+            onMembers.accept(members);
             keepAliveAcknowledged(from, frame.getKeepAlive().getUnknownCount());
         }
         if (frame.hasEnd()) {
@@ -537,9 +547,8 @@ public final class Session {
             return;
         }
         Duration interval = lease.ttl().dividedBy(3);
-        if (lease.isSilent()) {
-            to.fail(unanswered("no answer from " + to.address() + " for " + interval.toMillis() + " ms"));
-            return;
+        if (!lease.isSilent()) {
+            to.expectFrameWithin(interval);
         }
         lease.keepAliveSent();
         to.send(ClientFrame.newBuilder()

@@ -4,6 +4,7 @@ package dev.muster.client.internal.session;
 import dev.muster.client.internal.connection.NodePool;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.loop.PatientTimer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -88,10 +89,10 @@ final class SilentLeaderProbe {
     /** Starts to watch the node at this address, which now owes an answer. {@code outage} is whether all clients wait for one. */
     void answerExpected(String silentAddress, boolean outage) {
         address = silentAddress;
-        firstInterval = outage ? MIN_PATIENCE : INTERVAL;
+        firstInterval = outage ? MAX_INTERVAL : INTERVAL;
         messageReceived();
         if (timer == null) {
-            timer = loop.schedule(INTERVAL, this::check);
+            timer = PatientTimer.start(loop,INTERVAL, this::check);
         }
     }
 
@@ -125,7 +126,7 @@ final class SilentLeaderProbe {
             probe();
             remaining = nextInterval();
         }
-        timer = loop.schedule(remaining, this::check);
+        timer = PatientTimer.start(loop,remaining, this::check);
     }
 
     private Duration nextInterval() {

@@ -11,9 +11,11 @@ import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeSession;
 import dev.muster.client.internal.Outcomes;
 import dev.muster.client.internal.TestClient;
+import dev.muster.v1.KeepAliveResponse;
 import dev.muster.v1.LookupResponse;
 import dev.muster.v1.Member;
 import dev.muster.v1.MembersResponse;
+import dev.muster.v1.ServerFrame;
 import dev.muster.v1.StatusResponse;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -150,10 +152,35 @@ class DiscoveryTest {
         Outcomes.done(muster.client.lookupAsync(LookupQuery.of("payments").consistency(Consistency.LOCAL)));
         advanceUntil(memberRequests, 7);
 
-        // Intervals of 1, 2, 4 and 8 seconds, then of 10.
+        // Intervals of 1 and 2 seconds, and of 10 when all members are known.
         assertThat(Duration.ofNanos(muster.loop.nanoTime() - startNanos))
                 .isGreaterThanOrEqualTo(Duration.ofSeconds(45));
         assertThat(checks).hasValue(1);
+    }
+
+    @Test
+    void sessionThatReportsTheMembersSavesTheRequestsUntilOneIsNew() {
+        Member first = member(node.address(), "disk-1");
+        FakeSession stream = openSession("");
+        answerKeepAlive(stream, first);
+        for (int i = 0; i < 10; i++) {
+            muster.loop.advance(Duration.ofSeconds(3));
+            answerKeepAlive(stream);
+        }
+        assertThat(memberRequests).hasValue(0);
+
+        answerKeepAlive(stream, first, member(other.address(), "disk-2"));
+        awaitNodes(node.address(), other.address());
+    }
+
+    /** Returns when the client has read the answer. */
+    private void answerKeepAlive(FakeSession stream, Member... changed) {
+        stream.send(ServerFrame.newBuilder()
+                .setKeepAlive(KeepAliveResponse.getDefaultInstance())
+                .addAllMembers(List.of(changed)));
+        CompletableFuture<WriteResult> write = muster.write("w");
+        stream.accept(stream.request(), 101);
+        write.join();
     }
 
     @Test

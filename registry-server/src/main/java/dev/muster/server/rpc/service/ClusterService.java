@@ -228,13 +228,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private List<Member> memberList() {
         String leader = replica.leadership().leader();
         return replica.members().stream()
-                .map(peer -> Member.newBuilder()
-                        .setNode(peer.node())
-                        .setStorageId(peer.storageId())
-                        .setAddress(peer.clientAddress())
-                        .setRaftAddress(peer.raftAddress())
-                        .setLeader(peer.node().equals(leader))
-                        .build())
+                .map(peer -> peer.toMember(leader))
                 .toList();
     }
 }

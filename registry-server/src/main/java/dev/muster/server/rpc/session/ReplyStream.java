@@ -5,7 +5,6 @@ import dev.muster.core.CommandResult;
 import dev.muster.encoded.v1.EncodedServerFrame;
 import dev.muster.server.replica.Statuses;
 import dev.muster.v1.Error;
-import dev.muster.v1.KeepAliveResponse;
 import dev.muster.v1.Result;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.Queue;
@@ -36,7 +35,7 @@ final class ReplyStream {
     private final IntConsumer onSent;
     private final Consumer<Error> onError;
     private final Queue<Part> parts = new ConcurrentLinkedQueue<>();
-    private final Queue<CompletableFuture<KeepAliveResponse>> keepAlives = new ConcurrentLinkedQueue<>();
+    private final Queue<CompletableFuture<Part>> keepAlives = new ConcurrentLinkedQueue<>();
     private final AtomicInteger wakes = new AtomicInteger();
     private final AtomicReference<@Nullable Error> end = new AtomicReference<>();
     private volatile @Nullable IntSupplier inFlightAtEnd;
@@ -82,7 +81,7 @@ final class ReplyStream {
     }
 
     /** Adds the answer to a keep-alive. These answers are sent in the order of their requests. */
-    void addInOrder(CompletableFuture<KeepAliveResponse> answer) {
+    void addInOrder(CompletableFuture<Part> answer) {
         keepAlives.add(answer);
         var unused = answer.whenComplete((response, failure) -> wake());
     }
@@ -147,9 +146,9 @@ final class ReplyStream {
                     ? 0
                     : frame.getReplies(frame.getRepliesCount() - 1).getSerializedSize();
         }
-        CompletableFuture<KeepAliveResponse> first = keepAlives.peek();
+        CompletableFuture<Part> first = keepAlives.peek();
         if (first != null && first.isDone() && !first.isCompletedExceptionally()) {
-            frame.setKeepAlive(first.join());
+            first.join().accept(frame);
             keepAlives.remove();
         }
         int count = frame.getRepliesCount() + (frame.hasKeepAlive() ? 1 : 0);

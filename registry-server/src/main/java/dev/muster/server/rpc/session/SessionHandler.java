@@ -15,6 +15,7 @@ import dev.muster.core.access.AccessControl;
 import dev.muster.encoded.v1.EncodedClientFrame;
 import dev.muster.encoded.v1.EncodedServerFrame;
 import dev.muster.internal.v1.Command;
+import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;
@@ -28,7 +29,7 @@ import dev.muster.server.rpc.session.SessionService.Dependencies;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.CloseSessionRequest;
 import dev.muster.v1.Error;
-import dev.muster.v1.KeepAliveResponse;
+import dev.muster.v1.Member;
 import dev.muster.v1.ReplacedInstance;
 import dev.muster.v1.Request;
 import dev.muster.v1.ServerHello;
@@ -85,6 +86,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
     private boolean greeted;
     private volatile @Nullable Opened session;
     private long ackBelow;
+    private List<Peer> reportedMembers = List.of();
 
     SessionHandler(
             Dependencies needs, Caller caller, ServerCallStreamObserver<EncodedServerFrame> client, Owner owner) {
@@ -342,12 +344,25 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         if (frame.getKeepAlive()) {
             leases.add(opened().hello().getSession());
         }
-        CompletableFuture<KeepAliveResponse> answer = needs.keepAlives().renew(leases);
+        List<Member> members = changedMembers();
+        CompletableFuture<ReplyStream.Part> answer = needs.keepAlives()
+                .renew(leases)
+                .thenApply(renewed -> reply -> reply.setKeepAlive(renewed).addAllMembers(members));
         replies.addInOrder(answer.whenComplete((response, failure) -> {
             if (failure != null) {
                 end(Statuses.error(failure));
             }
         }));
+    }
+
+    /** Saves each client a periodic call, which costs as much as its keep-alives. */
+    private List<Member> changedMembers() {
+        List<Peer> members = needs.replica().members();
+        if (members.equals(reportedMembers)) {
+            return List.of();
+        }
+        reportedMembers = members;
+        return members.stream().map(peer -> peer.toMember(needs.replica().node())).toList();
     }
 
     private Opened opened() {

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.loop;
+
+import java.time.Duration;
+
+/**
+ * A timer that waits on while the event loop lags. If a timer is late, the process was paused or lacks processor time, and the answer
+ * that it waits for may be unread. Taking that for a silent node would cause further calls and connections, and more lag. Never for
+ * times on which safety depends. Confined to the event loop.
+ */
+public final class PatientTimer implements EventLoop.Timer {
+    /** The task runs after this extension even if the loop still lags. */
+    static final Duration MAX_EXTENSION = Duration.ofSeconds(30);
+
+    /** A request on a new connection passes the queue of the loop about so many times. */
+    private static final int PASSES = 20;
+
+    /** Timers are late by less than this on a machine that is merely busy. */
+    private static final Duration MIN_LAG = Duration.ofMillis(25);
+
+    private final EventLoop loop;
+    private final Duration delay;
+    private final Runnable task;
+    private final long latestNanos;
+    private EventLoop.Timer current = () -> {};
+
+    private PatientTimer(EventLoop loop, Duration delay, Runnable task) {
+        this.loop = loop;
+        this.delay = delay;
+        this.task = task;
+        this.latestNanos = loop.nanoTime() + delay.plus(MAX_EXTENSION).toNanos();
+    }
+
+    /** Runs the task after the delay. The delay begins again if the lag of the loop can explain that nothing happened within it. */
+    public static EventLoop.Timer start(EventLoop loop, Duration delay, Runnable task) {
+        PatientTimer timer = new PatientTimer(loop, delay, task);
+        timer.schedule();
+        return timer;
+    }
+
+    private void schedule() {
+        long due = loop.nanoTime() + delay.toNanos();
+        current = loop.schedule(delay, () -> {
+            long now = loop.nanoTime();
+            boolean lags = now - due > Math.max(MIN_LAG.toNanos(), delay.toNanos() / PASSES);
+            if (lags && now - latestNanos < 0) {
+                schedule();
+            } else {
+                task.run();
+            }
+        });
+    }
+
+    @Override
+    public void cancel() {
+        current.cancel();
+    }
+}
