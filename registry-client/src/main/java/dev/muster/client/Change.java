@@ -24,7 +24,7 @@ public sealed interface Change {
      * @throws IllegalArgumentException if the weight is 0
      */
     static Register registerIfAbsent(ServiceInstance instance) {
-        return new Register(instance, 0, true);
+        return new Register(instance, Register.ABSENT);
     }
 
     /** Deregisters an instance, whichever incarnation is registered. */
@@ -43,13 +43,10 @@ public sealed interface Change {
      * @param instance the instance
      * @param supersedes the last incarnation of the instance that the caller held; 0 for a new process. The registry
      *     refuses the change with {@link MusterException.Reason#FENCED} if it knows a newer incarnation
-     * @param absent whether the key has to be free, see {@link Change#registerIfAbsent}; {@code supersedes} must be 0 then
      */
-    record Register(ServiceInstance instance, long supersedes, boolean absent) implements Change {
-        /** Registers an instance whether or not its key is free. */
-        public Register(ServiceInstance instance, long supersedes) {
-            this(instance, supersedes, false);
-        }
+    record Register(ServiceInstance instance, long supersedes) implements Change {
+        /** The value of {@code supersedes} that requires a free key, see {@link Change#registerIfAbsent}. */
+        public static final long ABSENT = Long.MIN_VALUE;
 
         /** Rejects a weight of 0, which the registry would replace by the default weight. */
         public Register {

@@ -75,11 +75,12 @@ public final class MessageMapper {
 
     public static RegisterRequest register(Change.Register register, String defaultNamespace) {
         RegisterRequest.Builder request = RegisterRequest.newBuilder()
-                .setInstance(InstanceMapper.instance(register.instance(), defaultNamespace))
-                .setSupersedes(register.supersedes());
+                .setInstance(InstanceMapper.instance(register.instance(), defaultNamespace));
         // Clusters below feature level 3 refuse the field, whatever its value.
-        if (register.absent()) {
+        if (register.supersedes() == Change.Register.ABSENT) {
             request.setAbsent(true);
+        } else {
+            request.setSupersedes(register.supersedes());
         }
         return request.build();
     }
