@@ -172,7 +172,7 @@ public final class GrpcClient implements MusterClient {
                 calls.attemptTimeout(),
                 reads::lookupAtAnyNode,
                 this::fetchLeader,
- this::membersConfirmed);
+                this::membersConfirmed);
         registrations = new GrpcRegistrations(options, loop, blocking, session, random, callbacks);
         discovery = new Discovery(loop, nodePool, calls, random, session::moveToLeader);
         watchStream = new WatchStream(loop, nodePool, home, monitor, options.clientName(), backoff());

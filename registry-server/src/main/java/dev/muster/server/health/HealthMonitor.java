@@ -92,7 +92,10 @@ public final class HealthMonitor implements AutoCloseable {
                                 "the disk of " + node.config.data() + " has not completed a write",
                                 () -> CompletableFuture.runAsync(diskProbe::run, diskLoop)
                                         .thenRun(() -> node.health.setDiskMillis(diskProbe.latencyMillis()))),
-                        new HealthCheck("this node has not answered at " + address, () -> node.calls.status(address), () -> !isLeader())),
+                        new HealthCheck(
+                                "this node has not answered at " + address,
+                                () -> node.calls.status(address),
+                                () -> !isLeader())),
                 reactions,
                 leadership);
         SlowDiskPolicy slowDisk = new SlowDiskPolicy(diskProbe::latencyMillis, leadership, node.reports::add);

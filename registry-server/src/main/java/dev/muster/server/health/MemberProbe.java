@@ -33,7 +33,10 @@ final class MemberProbe {
             Function<Peer, String> recovery,
             Predicate<Peer> mayRest) {
         /** A check that never rests. */
-        Probe(Function<Peer, CompletableFuture<?>> attempt, Function<Peer, String> failure, Function<Peer, String> recovery) {
+        Probe(
+                Function<Peer, CompletableFuture<?>> attempt,
+                Function<Peer, String> failure,
+                Function<Peer, String> recovery) {
             this(attempt, failure, recovery, peer -> false);
         }
     }
@@ -68,7 +71,9 @@ final class MemberProbe {
             HealthCheck check = checks.computeIfAbsent(
                     member,
                     added -> new HealthCheck(
-                            probe.failure().apply(added), () -> probe.attempt().apply(added), () -> probe.mayRest().test(added)));
+                            probe.failure().apply(added),
+                            () -> probe.attempt().apply(added),
+                            () -> probe.mayRest().test(added)));
             check.run();
             if (check.isFailing() && reportsFailures.getAsBoolean() && reported.add(member)) {
                 report.accept(event + ": " + check.problem());

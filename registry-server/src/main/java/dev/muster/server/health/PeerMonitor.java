@@ -60,7 +60,7 @@ final class PeerMonitor {
                         this::requestStatus,
                         peer -> "node " + peer.node() + " has not answered at " + peer.clientAddress(),
                         peer -> "node " + peer.node() + " answers again",
- this::isIdleAndConnected),
+                        this::isIdleAndConnected),
                 this::isLeader,
                 report);
         this.raftPorts = new MemberProbe(

@@ -187,7 +187,8 @@ final class LeaseReaperTest {
     void aLargeFleetOfWhichNobodyReturnsHasTimeForEachSession() {
         List<Long> fleet = sessionsOfAnEarlierTerm(3_000);
 
-        loop.advance(ReturningSessions.TIME_OF_SESSION.multipliedBy(fleet.size()).minus(TICKS));
+        loop.advance(
+                ReturningSessions.TIME_OF_SESSION.multipliedBy(fleet.size()).minus(TICKS));
         assertThat(expiries()).isEmpty();
 
         loop.advance(Duration.ofSeconds(1));

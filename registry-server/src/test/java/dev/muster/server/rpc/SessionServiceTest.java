@@ -302,7 +302,8 @@ final class SessionServiceTest {
 
         assertThat(client.stream.take(ServerFrame::hasKeepAlive).getMembersList())
                 .containsExactly(node.replica.members().get(0).toMember(node.replica.node()));
-        assertThat(client.stream.take(ServerFrame::hasKeepAlive).getMembersList()).isEmpty();
+        assertThat(client.stream.take(ServerFrame::hasKeepAlive).getMembersList())
+                .isEmpty();
     }
 
     @Test

@@ -96,7 +96,8 @@ public final class Discovery {
     private void schedule() {
         cancel();
         if (!closed && !requestPending) {
-            timer = PatientTimer.start(loop,interval.plusNanos(random.nextLong(interval.toNanos())), this::requestMembers);
+            timer = PatientTimer.start(
+                    loop, interval.plusNanos(random.nextLong(interval.toNanos())), this::requestMembers);
         }
     }
 

@@ -82,7 +82,8 @@ public final class NodeStream<Q, R> {
     public void expectFrameWithin(Duration time) {
         cancelSilenceTimer();
         if (!ended) {
-            silenceTimer = PatientTimer.start(loop,
+            silenceTimer = PatientTimer.start(
+                    loop,
                     time,
                     () -> fail(new CallFailure(
                             ErrorMapper.error(

@@ -142,7 +142,7 @@ public final class Session {
             Duration readTimeout,
             Consumer<PendingRead> readFallback,
             Function<String, CompletableFuture<String>> fetchLeader,
- Consumer<List<Member>> onMembers) {
+            Consumer<List<Member>> onMembers) {
         this.loop = loop;
         this.nodePool = nodePool;
         this.cluster = cluster;

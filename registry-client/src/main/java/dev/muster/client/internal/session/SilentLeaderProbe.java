@@ -92,7 +92,7 @@ final class SilentLeaderProbe {
         firstInterval = outage ? MAX_INTERVAL : INTERVAL;
         messageReceived();
         if (timer == null) {
-            timer = PatientTimer.start(loop,INTERVAL, this::check);
+            timer = PatientTimer.start(loop, INTERVAL, this::check);
         }
     }
 
@@ -126,7 +126,7 @@ final class SilentLeaderProbe {
             probe();
             remaining = nextInterval();
         }
-        timer = PatientTimer.start(loop,remaining, this::check);
+        timer = PatientTimer.start(loop, remaining, this::check);
     }
 
     private Duration nextInterval() {

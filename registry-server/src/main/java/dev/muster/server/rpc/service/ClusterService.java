@@ -227,8 +227,6 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     private List<Member> memberList() {
         String leader = replica.leadership().leader();
-        return replica.members().stream()
-                .map(peer -> peer.toMember(leader))
-                .toList();
+        return replica.members().stream().map(peer -> peer.toMember(leader)).toList();
     }
 }

@@ -15,8 +15,8 @@ import dev.muster.core.access.AccessControl;
 import dev.muster.encoded.v1.EncodedClientFrame;
 import dev.muster.encoded.v1.EncodedServerFrame;
 import dev.muster.internal.v1.Command;
-import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Leadership;
+import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.AccessDryRun;
@@ -362,7 +362,9 @@ public final class SessionHandler implements StreamObserver<ByteString> {
             return List.of();
         }
         reportedMembers = members;
-        return members.stream().map(peer -> peer.toMember(needs.replica().node())).toList();
+        return members.stream()
+                .map(peer -> peer.toMember(needs.replica().node()))
+                .toList();
     }
 
     private Opened opened() {
