@@ -156,6 +156,7 @@ final class PostgresAndNginxTest {
         assertThat(consul("checks/" + service).toString()).containsPattern("\"Output\":\"" + result);
     }
 
+    @SuppressWarnings("BanJNDI") // Justification: reads DNS records of a node of the test, and no objects.
     private int addressesInDns(String service) throws NamingException {
         Properties settings = new Properties();
         settings.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");

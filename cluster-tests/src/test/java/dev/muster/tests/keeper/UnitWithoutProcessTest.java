@@ -15,6 +15,7 @@ import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -53,7 +54,7 @@ final class UnitWithoutProcessTest {
         assertThat(command("ps")).contains("unready", "its probe fails");
         assertThat(command("incidents")).contains("[]");
         try (ServerSocket program = new ServerSocket()) {
-            program.bind(new InetSocketAddress("127.0.0.1", port), 1_000);
+            program.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1_000);
             assertThat(awaitStatus(client, InstanceStatus.UP).listing().incarnation())
                     .isEqualTo(down.listing().incarnation());
         }

@@ -110,7 +110,7 @@ final class RunningCheckerTest {
         await().until(this::listed, List.of("one UP")::equals);
 
         target.close();
-        await().atMost(Duration.ofMillis(1_000 + 4 * 500 + 3_000))
+        await().atMost(Duration.ofMillis(500).multipliedBy(4).plusSeconds(1 + 3))
                 .until(this::listed, List.of("one DOWN refused")::equals);
         assertThat(client.explain(LookupQuery.of("db")).toString())
                 .containsPattern("refused, seen by (alpha and beta|beta and alpha)");
