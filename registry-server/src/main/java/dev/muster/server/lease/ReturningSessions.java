@@ -58,6 +58,8 @@ final class ReturningSessions {
         if (returns.size() < FLEET) {
             return now - termStart < patience;
         }
-        return now - returns.element() < Math.max(WINDOW.toNanos(), patience);
+        // The last clients of a long return have failed most often, and come slowly.
+        long tail = Math.max(WINDOW.toNanos(), (returns.element() - termStart) / 2);
+        return now - returns.element() < Math.max(tail, patience);
     }
 }

@@ -176,7 +176,8 @@ final class LeaseReaperTest {
         for (int returned = 0; returned < fleet.size(); returned += ReturningSessions.FLEET / 2) {
             renewFor(Duration.ofSeconds(1), fleet.subList(0, returned + ReturningSessions.FLEET / 2));
         }
-        assertThat(expiries()).isEmpty();
+        renewFor(ReturningSessions.WINDOW, fleet);
+        assertThat(expiries()).as("the last ones get half of the time that the return took").isEmpty();
 
         renewFor(ReturningSessions.WINDOW, fleet);
         assertThat(exists(dead)).isFalse();
