@@ -51,12 +51,13 @@ final class UnitWithoutProcessTest {
         await().during(Duration.ofSeconds(2))
                 .atMost(TIMEOUT)
                 .until(() -> listed(client).equals(List.of(down)));
-        assertThat(command("ps")).contains("unready", "its probe fails");
+        assertThat(command("ps")).contains("unready", "its probe fails or takes more than 30000 ms");
         assertThat(command("incidents")).contains("[]");
         try (ServerSocket program = new ServerSocket()) {
             program.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1_000);
             assertThat(awaitStatus(client, InstanceStatus.UP).listing().incarnation())
                     .isEqualTo(down.listing().incarnation());
+            assertThat(command("ps")).as("nothing for the doctor to warn of").contains("\"note\":\"\"");
         }
         awaitStatus(client, InstanceStatus.DOWN);
     }

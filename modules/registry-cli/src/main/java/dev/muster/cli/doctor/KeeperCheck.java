@@ -50,7 +50,9 @@ final class KeeperCheck implements Check {
                         SUBJECT,
                         "the unit " + name + " of the keeper is in the phase " + UnitView.text(unit, "phase") + ": "
                                 + note,
-                        "see 'muster keeper ps' and 'muster keeper logs " + name + "'"));
+                        unit.has("external")
+                                ? "look at that program"
+                                : "see 'muster keeper ps' and 'muster keeper logs " + name + "'"));
             }
         }
         return findings;

@@ -73,7 +73,11 @@ final class ExternalUnit implements Unit {
 
     @Override
     public JsonObject status() {
-        String note = state.phase() == Phase.UNREADY ? "external program; its probe fails" : "external program";
+        // A note means that somebody has to act: the doctor warns of it.
+        String note = state.phase() == Phase.UNREADY
+                ? "external program; its probe fails or takes more than "
+                        + probe.timeout().toMillis() + " ms"
+                : null;
         JsonObject status = UnitStatus.of(
                 manifest,
                 toRecord(state.phase(), null, note),
@@ -83,6 +87,7 @@ final class ExternalUnit implements Unit {
                 List.of(),
                 now());
         status.addProperty("end", "");
+        status.addProperty("external", true);
         return status;
     }
 
