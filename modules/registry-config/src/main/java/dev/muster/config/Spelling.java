@@ -3,6 +3,7 @@ package dev.muster.config;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Optional;
 
 /** Suggests corrections for misspelled names. Stateless. */
 public final class Spelling {
@@ -16,6 +17,11 @@ public final class Spelling {
         return known.stream()
                 .min(Comparator.comparingInt(word -> distance(unknown, word)))
                 .orElse("");
+    }
+
+    /** Returns the known name of which the unknown one is probably a misspelling: less than half of it differs. */
+    public static Optional<String> similar(String unknown, Collection<String> known) {
+        return Optional.of(nearest(unknown, known)).filter(name -> 2 * distance(unknown, name) < unknown.length());
     }
 
     /**

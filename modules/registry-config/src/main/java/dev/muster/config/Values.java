@@ -55,10 +55,12 @@ public final class Values {
 
     /** Returns a parser for a {@linkplain DurationText duration} within the bounds, both inclusive. */
     public static Function<String, Duration> duration(Duration min, Duration max) {
+        Duration usual = Duration.ofSeconds(30);
+        Duration example = usual.compareTo(min) >= 0 && usual.compareTo(max) <= 0 ? usual : min;
         return text -> DurationText.parse(text)
                 .filter(duration -> duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0)
                 .orElseThrow(() -> new IllegalArgumentException("a number with ms, s, m, h or d, from " + text(min)
-                        + " to " + text(max) + ", for instance 30s"));
+                        + " to " + text(max) + ", for instance " + text(example)));
     }
 
     /**

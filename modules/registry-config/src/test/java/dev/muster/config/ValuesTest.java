@@ -36,6 +36,9 @@ final class ValuesTest {
         assertThatThrownBy(() -> duration.apply(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("a number with ms, s, m, h or d, from 100ms to 1h, for instance 30s");
+        assertThatThrownBy(() -> Values.duration(Duration.ofSeconds(1), Duration.ofSeconds(10))
+                        .apply("30s"))
+                .hasMessageEndingWith("for instance 1s");
     }
 
     @ParameterizedTest

@@ -30,7 +30,10 @@ final class CheckReader {
     Check read() {
         for (String key : fields.keySet()) {
             if (!Check.KEYS.contains(key)) {
-                throw invalid(key, "a key of a check, such as " + Spelling.nearest(key, Check.KEYS));
+                throw invalid(
+                        key,
+                        "a key of a check, such as "
+                                + Spelling.similar(key, Check.KEYS).orElse(String.join(", ", Check.KEYS)));
             }
         }
         Kind kind = kind();

@@ -169,7 +169,11 @@ public final class Section {
     public void reportUnknownKeys() {
         values.forEach((key, value) -> {
             if (!readKeys.contains(key)) {
-                addProblem(key, "unknown (did you mean " + Spelling.nearest(key, readKeys) + "?)");
+                String hint = Spelling.similar(key, readKeys)
+                        .map(name -> "did you mean " + name + "?")
+                        .orElse("expected: one of "
+                                + String.join(", ", readKeys.stream().sorted().toList()));
+                addProblem(key, "unknown (" + hint + ")");
             }
         });
     }

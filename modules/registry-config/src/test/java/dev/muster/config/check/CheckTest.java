@@ -41,6 +41,7 @@ final class CheckTest {
             {'http':'a','path':'/a b'}          | visible ASCII
             {'tcp':'a','path':'/'}              | only together with http
             {'tcp':'a','evry':'1s'}             | such as every
+            {'tcp':'a','interval':'1s'}         | every, timeout
             {'tcp':'a','every':'999ms'}         | from 1s
             {'tcp':'a','timeout':'11s'}         | to 10s
             {'tcp':'a','failures':'3 of 2'}     | failures: "3 of 2"

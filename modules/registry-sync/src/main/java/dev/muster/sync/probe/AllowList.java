@@ -69,7 +69,7 @@ public final class AllowList {
     private static Subnet network(String text) {
         if (text.contains(":") && !text.startsWith("[")) {
             throw new IllegalArgumentException(
-                    "one list of networks and one of ports, and IPv6 in brackets, as in [fd00::/8]:443");
+                    "one list of networks and one of ports, and IPv6 in brackets, as in [fd00::/8]:443; repeat the option for further rules");
         }
         return Subnet.parse(text.replaceFirst("^\\[(.*)](/.*)?$", "$1$2"));
     }
