@@ -47,6 +47,7 @@ public final class ServiceFollower {
     /** When the running listing has begun, or when the next one begins. */
     private long listingMillis = Long.MIN_VALUE;
 
+    private long lastTookMillis;
     private Optional<String> problem = Optional.empty();
 
     private record Name(String namespace, String service) {}
@@ -100,7 +101,10 @@ public final class ServiceFollower {
     private long finish(CompletableFuture<List<ServiceSummary>> done, long nowMillis) {
         try {
             follow(done.join(), nowMillis);
-            return Math.max(MIN_PAUSE_MILLIS, Math.min(MAX_PAUSE_MILLIS, PAUSE_FACTOR * (nowMillis - listingMillis)));
+            // A single slow listing shows a cold start or a failed node, and no large registry.
+            long took = Math.min(lastTookMillis, nowMillis - listingMillis);
+            lastTookMillis = nowMillis - listingMillis;
+            return Math.max(MIN_PAUSE_MILLIS, Math.min(MAX_PAUSE_MILLIS, PAUSE_FACTOR * took));
         } catch (CompletionException e) {
             if (!(e.getCause() instanceof MusterException failure)) {
                 throw e;
