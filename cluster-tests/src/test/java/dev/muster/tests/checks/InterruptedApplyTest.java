@@ -42,8 +42,13 @@ final class InterruptedApplyTest {
         MusterClient client = cluster.client(builder -> builder.requestTimeout(TIMEOUT));
         writeFile();
 
+        JavaChild stopped = apply(cluster, "stopped");
+        await().atMost(TIMEOUT).until(() -> count(client) > 0);
+        stopped.stop();
+        assertThat(stopped.output()).contains("interrupted: some changes may be written");
+
         JavaChild first = apply(cluster, "first");
-        TestNode leader = killLeaderAt(INSTANCES / 10, cluster, client, first);
+        TestNode leader = killLeaderAt(count(client) + INSTANCES / 10, cluster, client, first);
         first.kill();
         leader.restart();
 

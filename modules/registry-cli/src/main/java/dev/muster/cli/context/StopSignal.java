@@ -32,6 +32,15 @@ public final class StopSignal {
         requested.complete(null);
     }
 
+    /** Runs the action when the user stops the command, before the signal ends the process. */
+    public void onRequest(Runnable action) {
+        var unused = requested.thenRun(() -> {
+            if (!commandEnded.isDone()) {
+                action.run();
+            }
+        });
+    }
+
     /** Reports that the command has ended with this exit code. */
     public void commandEnded(int exitCode) {
         commandEnded.complete(exitCode);

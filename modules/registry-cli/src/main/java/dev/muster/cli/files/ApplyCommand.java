@@ -37,6 +37,7 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(
             names = {"-f", "--file"},
             required = true,
+            arity = "1..*",
             paramLabel = "FILE|FOLDER|-",
             description = "A YAML file, a folder with such files, or - for standard input. Can be repeated.")
     private List<String> places = new ArrayList<>();
@@ -105,6 +106,9 @@ public final class ApplyCommand implements Callable<Integer> {
     }
 
     private Plan write(Reconciliation run) {
+        context.stop()
+                .onRequest(() -> context.console()
+                        .talk("interrupted: some changes may be written; repeat the command to complete them"));
         try {
             return run.run();
         } catch (MusterException e) {

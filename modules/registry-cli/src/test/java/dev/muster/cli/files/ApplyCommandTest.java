@@ -57,6 +57,13 @@ final class ApplyCommandTest {
     }
 
     @Test
+    void oneOptionTakesAllFilesOfAGlob() throws IOException {
+        Path second = write(owner + "-2", item("b", ""));
+
+        assertThat(apply(write(owner, item("a", "")), second.toString()).talk()).startsWith("2 added");
+    }
+
+    @Test
     void dryRunShowsTheDifferencesAndWritesNothing() throws IOException {
         declare(item("a", "version: 1"), item("b", ""));
         List<ServiceInstance> before = listed();
