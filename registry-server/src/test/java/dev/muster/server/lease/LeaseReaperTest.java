@@ -177,7 +177,9 @@ final class LeaseReaperTest {
             renewFor(Duration.ofSeconds(1), fleet.subList(0, returned + ReturningSessions.FLEET / 2));
         }
         renewFor(ReturningSessions.WINDOW, fleet);
-        assertThat(expiries()).as("the last ones get half of the time that the return took").isEmpty();
+        assertThat(expiries())
+                .as("the last ones get half of the time that the return took")
+                .isEmpty();
 
         renewFor(ReturningSessions.WINDOW, fleet);
         assertThat(exists(dead)).isFalse();

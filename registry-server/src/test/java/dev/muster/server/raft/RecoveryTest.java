@@ -58,7 +58,9 @@ final class RecoveryTest {
     @BeforeAll
     static void writeToOneDisk() throws Exception {
         try (RaftGroupFixture group = new RaftGroupFixture(written, 1, RaftGroupFixture.options())) {
-            writeMany(group.replica(group.awaitLeader()), 0, 50);
+            // One entry can hold all writes that are sent together. Then none would come before a damage.
+            writeMany(group.replica(group.awaitLeader()), 0, 1);
+            writeMany(group.replica(group.awaitLeader()), 1, 50);
             group.stopAll();
             group.restartAll();
             writeMany(group.replica(group.awaitLeader()), 50, 100);
