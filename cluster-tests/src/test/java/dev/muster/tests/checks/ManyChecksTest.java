@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
+import dev.muster.client.EventQuery;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.Listing;
@@ -62,7 +63,8 @@ final class ManyChecksTest {
 
         long revision = revision(client);
         probeForAPhase(targets);
-        assertThat(revision(client)).isEqualTo(revision);
+        assertThat(client.events().list(EventQuery.all()).filter(event -> event.revision() > revision))
+                .isEmpty();
         injectFaults(cluster, checkers, targets);
         assertThat(lastChange(views)).isEqualTo(lastChange);
 
