@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.config;
 
-import java.math.BigDecimal;
-import java.math.RoundingMode;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
@@ -19,7 +18,7 @@ public final class DurationText {
     /** Go writes microseconds with the micro sign, and also reads the Greek letter. */
     private static final Pattern PART = Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)([nmu\u00b5\u03bc]?s|m|h|d)");
 
-    private static final int NANO_DIGITS_OF_MILLI = 6;
+    private static final BigInteger NANOS_PER_MILLI = BigInteger.valueOf(1_000_000);
 
     private DurationText() {}
 
@@ -30,20 +29,26 @@ public final class DurationText {
      */
     public static Optional<Duration> parse(String text) {
         Matcher part = PART.matcher(text.toLowerCase(Locale.ROOT));
-        BigDecimal nanos = BigDecimal.ZERO;
+        // The sum is nanos / divisor. JDK 25 is slow to initialize BigDecimal, and each command reads a duration.
+        BigInteger nanos = BigInteger.ZERO;
+        BigInteger divisor = BigInteger.ONE;
         do {
             if (!part.lookingAt()) {
                 return Optional.empty();
             }
-            BigDecimal unit =
-                    BigDecimal.valueOf(unit(part.group(2)).getDuration().toNanos());
-            nanos = nanos.add(new BigDecimal(part.group(1)).multiply(unit));
+            String number = part.group(1);
+            int decimals = number.contains(".") ? number.length() - number.indexOf('.') - 1 : 0;
+            BigInteger scale = BigInteger.TEN.pow(decimals);
+            BigInteger unit =
+                    BigInteger.valueOf(unit(part.group(2)).getDuration().toNanos());
+            BigInteger digits = new BigInteger(number.replace(".", ""));
+            nanos = nanos.multiply(scale).add(digits.multiply(unit).multiply(divisor));
+            divisor = divisor.multiply(scale);
             part.region(part.end(), part.regionEnd());
         } while (part.regionStart() < part.regionEnd());
-        BigDecimal millis = nanos.movePointLeft(NANO_DIGITS_OF_MILLI).setScale(0, RoundingMode.CEILING);
-        return millis.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0
-                ? Optional.empty()
-                : Optional.of(Duration.ofMillis(millis.longValueExact()));
+        BigInteger milli = NANOS_PER_MILLI.multiply(divisor);
+        BigInteger millis = nanos.add(milli).subtract(BigInteger.ONE).divide(milli);
+        return millis.bitLength() < Long.SIZE ? Optional.of(Duration.ofMillis(millis.longValue())) : Optional.empty();
     }
 
     private static ChronoUnit unit(String name) {
