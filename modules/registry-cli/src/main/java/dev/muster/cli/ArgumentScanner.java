@@ -61,7 +61,12 @@ final class ArgumentScanner {
             throw new UnknownCommandException(parent, name.get());
         }
         scanned.add(name.get());
-        return command.getSubcommands().isEmpty() ? command : scanNames(command, nextName(command));
+        if (!Commands.hasSubcommands(command)) {
+            return command;
+        }
+        Optional<String> next = nextName(command);
+        Commands.addBelow(command, next.filter(unused -> !helpOption));
+        return scanNames(command, next);
     }
 
     /** Scans the options of a command with subcommands, and returns the word after them. */

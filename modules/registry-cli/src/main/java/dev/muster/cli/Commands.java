@@ -28,13 +28,16 @@ import dev.muster.cli.services.LossesCommand;
 import dev.muster.cli.services.ServicesCommand;
 import dev.muster.cli.setup.TourCommand;
 import dev.muster.cli.standby.StandbyCommand;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 
 /**
  * The top-level command and the list of all commands below it. They are added on demand, because picocli needs more time to
@@ -113,5 +116,28 @@ final class Commands {
 
     void addAll() {
         all.forEach((name, command) -> top.addSubcommand(name, command.get()));
+        top.getSubcommands().values().forEach(command -> addBelow(command, Optional.empty()));
+    }
+
+    /** Whether the command has subcommands, added or not. */
+    static boolean hasSubcommands(CommandLine command) {
+        Command definition = command.getCommand().getClass().getAnnotation(Command.class);
+        return !command.getSubcommands().isEmpty() || (definition != null && !definition.addMethodSubcommands());
+    }
+
+    /**
+     * Adds the subcommand of this name to a command with {@code addMethodSubcommands = false}. Adds all without a name, and for a name
+     * that none has. Does nothing if the command has its subcommands already.
+     */
+    static void addBelow(CommandLine command, Optional<String> name) {
+        if (command.getSubcommands().isEmpty()) {
+            List<Method> methods =
+                    CommandLine.getCommandMethods(command.getCommand().getClass(), null);
+            List<Method> named = methods.stream()
+                    .filter(method -> name.equals(
+                            Optional.of(method.getAnnotation(Command.class).name())))
+                    .toList();
+            (named.isEmpty() ? methods : named).forEach(command::addSubcommand);
+        }
     }
 }

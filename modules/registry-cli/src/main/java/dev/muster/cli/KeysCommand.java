@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code muster keys}: issues unique numbers and shows the ledger of a keyspace. */
-@Command(name = "keys", header = "Issues unique numbers.")
+@Command(name = "keys", addMethodSubcommands = false, header = "Issues unique numbers.")
 final class KeysCommand {
     private static final String NAME_HELP = "The keyspace.";
 

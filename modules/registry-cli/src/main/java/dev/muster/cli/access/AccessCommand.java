@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code muster access}: manages principals, their roles and their credentials. */
-@Command(name = "access", header = "Shows and changes access to the registry.")
+@Command(name = "access", addMethodSubcommands = false, header = "Shows and changes access to the registry.")
 public final class AccessCommand {
     private static final String PRINCIPAL = "The name of the principal: a user or a program.";
     private final Context context;

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code muster backup}: saves, follows, checks and restores backups of the whole registry. */
-@Command(name = "backup", header = "Saves, checks and restores the whole registry.")
+@Command(name = "backup", addMethodSubcommands = false, header = "Saves, checks and restores the whole registry.")
 public final class BackupCommand {
     private static final String FILE_HELP = "The backup: a file, or the folder of 'backup follow'.";
 

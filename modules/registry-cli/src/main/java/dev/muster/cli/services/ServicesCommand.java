@@ -33,7 +33,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code muster services}: reads and changes services and their instances. */
-@Command(name = "services", header = "Reads and changes the list of services and their instances.")
+@Command(
+        name = "services",
+        addMethodSubcommands = false,
+        header = "Reads and changes the list of services and their instances.")
 public final class ServicesCommand {
     static final String CONSISTENCY_HELP =
             "How fresh the answer must be: linearizable, bounded=DURATION, or local: the state of the "
