@@ -58,7 +58,7 @@ if [[ ! -d $classes/dev/muster/quickstart ]] || ! compgen -G "$here/target/muste
 fi
 
 if ! compgen -G "$here/target/muster-*/cds/server-*" >/dev/null; then
-  step "Creating an archive for faster starts (only once)"
+  step "Creating the AOT cache for faster starts (only once)"
   "$here/muster" archive >/dev/null || true
 fi
 

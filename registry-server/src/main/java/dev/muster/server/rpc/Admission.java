@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
  * @param <C> the type of a connection
  */
 final class Admission<C> {
-    /** So many connections start at the same time. */
+    /** The number of connections that start at the same time. */
     static final int MAX_STARTING = 32;
 
     private final BiConsumer<C, Runnable> start;

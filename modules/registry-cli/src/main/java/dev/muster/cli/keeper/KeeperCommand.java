@@ -174,7 +174,7 @@ public final class KeeperCommand {
         return ExitCode.OK.number();
     }
 
-    @Command(name = "incident", header = "Prints an incident and the path of its diagnostic bundle.")
+    @Command(name = "incident", header = "Prints an incident and the path of the incident bundle.")
     int incident(@Parameters(paramLabel = "ID", description = "The id, as 'incidents' shows it.") String id) {
         JsonObject request = newRequest("incident", null);
         request.addProperty("id", id);

@@ -42,7 +42,7 @@ const DAY_MILLIS = 86_400_000;
  * @type {Record<string, string>}
  */
 const CHECKED_STEPS = {
-  down: 'See that its program runs, and that the checkers reach it. It returns when its check passes.',
+  down: 'Check that its program runs, and that the checkers reach it. It returns when its check passes.',
   starting: 'It serves when its check passes. If it stays like this, run muster doctor.',
 };
 
