@@ -36,6 +36,9 @@ final class ArchiveIT {
     void programsTakeTheirClassesFromTheArchiveOnceItIsMade() throws Exception {
         makeArchivesIn(folder.resolve("muster"));
         assertThat(classesOfTheCli()).contains("picocli.CommandLine source: shared objects file");
+        assertThat(muster(Map.of("MUSTER_JAVA_OPTS", "-XshowSettings:properties"), "version")
+                        .text())
+                .contains("muster.preload = " + distribution.toRealPath().resolve("cds/preload-"));
 
         Path classPath = distribution.resolve("lib/registry-cli.classpath");
         Files.writeString(classPath, Files.readString(classPath) + "\nanother build\n");
@@ -67,6 +70,19 @@ final class ArchiveIT {
         return muster(Map.of("MUSTER_JAVA_OPTS", "-Xlog:class+load=info"), "version").lines().stream()
                 .filter(line -> line.contains("dev.muster.cli.") || line.contains("picocli."))
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** Otherwise the thread that preloads them, and the main thread, could wait for each other. */
+    @Test
+    void readingACommandLineUsesNoLibraryOfTheClient() throws Exception {
+        Path log = folder.resolve("initialized.log");
+        String options = "-Xlog:class+init=info:file=" + log + " -XX:ActiveProcessorCount=1";
+        Result help = muster(Map.of("MUSTER_JAVA_OPTS", options), "--help");
+
+        assertThat(help.code()).as(help.text()).isZero();
+        assertThat(Files.readAllLines(log))
+                .anyMatch(line -> line.contains("Initializing 'dev/muster/cli/mirror/MirrorCommand'"))
+                .noneMatch(line -> line.matches(".*Initializing '(io/grpc|com/google|org/slf4j)/.*"));
     }
 
     @Test

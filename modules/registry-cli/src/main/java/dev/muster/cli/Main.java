@@ -11,6 +11,7 @@ import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -26,6 +27,7 @@ public final class Main {
     /** Runs the command and ends the process with its exit code. */
     public static void main(String[] arguments) {
         Instant now = Instant.now();
+        Preloading preloading = preload();
         Instant started = Instant.EPOCH.plus(
                 Long.getLong("muster.started", ChronoUnit.MICROS.between(Instant.EPOCH, now)), ChronoUnit.MICROS);
         StopSignal stop = new StopSignal();
@@ -34,12 +36,22 @@ public final class Main {
         Program program = new Program(
                 StartDelay.extendTimeout(System.getenv(), started, now),
                 console,
-                Main::connect,
+                (settings, sessionTtl) -> {
+                    preloading.await();
+                    return connect(settings, sessionTtl);
+                },
                 stop,
                 System::nanoTime);
         int exitCode = program.run(arguments);
         stop.commandEnded(exitCode);
         System.exit(exitCode);
+    }
+
+    private static Preloading preload() {
+        String log = System.getProperty("muster.preload");
+        return log == null || Runtime.getRuntime().availableProcessors() == 1
+                ? Preloading.NONE
+                : Preloading.start(Path.of(log), ClassLoader.getSystemClassLoader());
     }
 
     private static MusterClient connect(Settings settings, Duration sessionTtl) {
