@@ -41,7 +41,7 @@ public final class ErrorMapper {
     public static ExitCode exitCode(MusterException.Reason reason) {
         return switch (reason) {
             case INVALID -> ExitCode.INVALID;
-            case UNAVAILABLE -> ExitCode.UNREACHABLE;
+            case UNAVAILABLE, NOT_LEADER -> ExitCode.UNREACHABLE;
             case UNKNOWN_OUTCOME, INTERNAL -> ExitCode.ERROR;
             case NOT_FOUND,
                     FENCED,
@@ -54,7 +54,6 @@ public final class ErrorMapper {
                     STALE_TERM,
                     UNSUPPORTED,
                     WRONG_CLUSTER,
-                    NOT_LEADER,
                     TOO_OLD,
                     EXHAUSTED,
                     CLOSED,
