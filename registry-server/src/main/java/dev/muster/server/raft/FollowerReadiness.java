@@ -60,8 +60,11 @@ final class FollowerReadiness {
             return Optional.of("it has not heard from the leader for "
                     + TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong() - last.nanos()) + " s");
         }
-        return isRecent(newestApplied)
-                ? Optional.empty()
+        if (isRecent(newestApplied)) {
+            return Optional.empty();
+        }
+        return last.commitIndex() < 0
+                ? Optional.of("the leader has not committed an entry yet")
                 : Optional.of("it is catching up: it has applied log entry "
                         + Math.max(0, applied.get().getIndex()) + " of " + last.commitIndex());
     }

@@ -37,6 +37,13 @@ final class FollowerReadinessTest {
     }
 
     @Test
+    void followerOfANewClusterWaitsForTheFirstCommit() {
+        applied = TermIndex.valueOf(0, -1);
+        readiness.onAppendRequest(1, -1);
+        assertThat(readiness.notReadyReason()).contains("the leader has not committed an entry yet");
+    }
+
+    @Test
     void followerThatHearsNothingAnyMoreStopsToBeReady() {
         readiness.onAppendRequest(1, 526);
         millis += 2_000;
