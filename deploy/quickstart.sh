@@ -54,7 +54,7 @@ finish() {
 
 if [[ ! -d $classes/dev/muster/quickstart ]] || ! compgen -G "$here/target/muster-*/bin/muster" >/dev/null; then
   step "Building (only the first time; takes a few minutes with an empty Maven cache)"
-  (cd -- "$(dirname -- "$here")" && ./mvnw -DskipTests --projects deploy --also-make package) >&2
+  (cd -- "$(dirname -- "$here")" && ./mvnw --quiet -Dmaven.test.skip -T 2 --projects deploy --also-make package) >&2
 fi
 
 if ! compgen -G "$here/target/muster-*/cds/server-*" >/dev/null; then
