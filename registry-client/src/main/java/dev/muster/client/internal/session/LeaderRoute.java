@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a session leaves a node that forwards it. A direct stream to the leader saves a hop for every later write, so it
  * usually moves at once. After an outage, however, all clients return together, and the second connection of each would delay the
- * first one of the others. The session then stays for a random time. Confined to the event loop.
+ * first one of the others. The session then stays for a random time, which begins again with each slow keep-alive. Confined to the
+ * event loop.
  */
 final class LeaderRoute {
     /** Longer than a change of the leader takes. */
@@ -18,20 +19,24 @@ final class LeaderRoute {
     static final Duration MIN_STAY = Duration.ofSeconds(15);
     static final Duration MAX_STAY = Duration.ofSeconds(75);
 
+    /** A keep-alive that takes this long shows that the clients have not all returned yet. */
+    static final Duration SLOW_KEEP_ALIVE = Duration.ofSeconds(1);
+
     private final EventLoop loop;
     private final RandomGenerator random;
 
     /** Since when the session has no stream, if it has lost one or failed to get one. */
     private @Nullable Long withoutStreamSince;
 
-    private long stayUntil;
+    /** Set from an outage until a quick keep-alive after this time. */
+    private @Nullable Long stayUntil;
+
     /** Whether the current stream was opened because the previous node named another leader. */
     private boolean redirected;
 
     LeaderRoute(EventLoop loop, RandomGenerator random) {
         this.loop = loop;
         this.random = random;
-        this.stayUntil = loop.nanoTime();
     }
 
     void streamEnded() {
@@ -41,7 +46,7 @@ final class LeaderRoute {
     }
 
     /** Returns whether the session has been without a stream for so long that all other clients probably are, too. */
-    boolean isOutage() {
+    private boolean isOutage() {
         return withoutStreamSince != null && loop.nanoTime() - withoutStreamSince >= OUTAGE.toNanos();
     }
 
@@ -53,17 +58,32 @@ final class LeaderRoute {
      */
     boolean redirects(boolean forwarded) {
         if (isOutage()) {
-            stayUntil = loop.nanoTime() + random.nextLong(MIN_STAY.toNanos(), MAX_STAY.toNanos());
+            stay();
         }
         withoutStreamSince = null;
-        boolean redirects = forwarded && !redirected && mayMove();
+        boolean redirects = forwarded && !redirected && !isRecovering();
         redirected |= redirects;
         return redirects;
     }
 
-    /** Returns whether the session may give up a working stream for a direct one. */
-    boolean mayMove() {
-        return loop.nanoTime() - stayUntil >= 0;
+    private void stay() {
+        stayUntil = loop.nanoTime() + random.nextLong(MIN_STAY.toNanos(), MAX_STAY.toNanos());
+    }
+
+    void keepAliveAnswered(Duration roundTrip) {
+        if (stayUntil == null) {
+            return;
+        }
+        if (roundTrip.compareTo(SLOW_KEEP_ALIVE) >= 0) {
+            stay();
+        } else if (loop.nanoTime() - stayUntil >= 0) {
+            stayUntil = null;
+        }
+    }
+
+    /** Returns whether all clients are probably returning, so that the session should open no further connection. */
+    boolean isRecovering() {
+        return isOutage() || stayUntil != null;
     }
 
     /** Records that the current stream works. */

@@ -158,8 +158,8 @@ public final class Session {
         this.onMembers = onMembers;
         this.requests = new SessionRequests(
                 loop, options.requestTimeout(), readTimeout, readFallback, failures::suffix, new RequestOwner());
-        this.leaderProbe =
-                new SilentLeaderProbe(loop, nodePool, fetchLeader, this::isAnswerDue, new SilentLeaderProbe.Moves() {
+        this.leaderProbe = new SilentLeaderProbe(
+                loop, nodePool, fetchLeader, this::isAnswerDue, route::isRecovering, new SilentLeaderProbe.Moves() {
                     @Override
                     public void toLeader(String leader) {
                         moveToLeader(leader);
@@ -327,7 +327,7 @@ public final class Session {
                 nodePool.channel(address).newCall(OPEN, CallOptions.DEFAULT), observer));
         opened.send(hello());
         opened.expectFrameWithin(helloTimeout());
-        leaderProbe.answerExpected(address, route.isOutage());
+        leaderProbe.answerExpected(address);
     }
 
     private ClientFrame hello() {
@@ -538,7 +538,7 @@ public final class Session {
             }
             to.send(frame.build());
             if (!answerWasDue) {
-                leaderProbe.answerExpected(to.address(), false);
+                leaderProbe.answerExpected(to.address());
                 answerWasDue = true;
             }
         }
@@ -571,9 +571,10 @@ public final class Session {
             // While writes are unanswered, only their answers prove that the stream works.
             resetFailures();
         }
-        if (lease.acknowledged()) {
+        lease.acknowledged().ifPresent(roundTrip -> {
+            route.keepAliveAnswered(roundTrip);
             listeners.forEach(SessionListener::keepAliveAcknowledged);
-        }
+        });
         if (errorAfterKeepAlive != null) {
             endStream(errorAfterKeepAlive);
         } else {
@@ -584,7 +585,7 @@ public final class Session {
     /** Leaves a node that only forwards the session as soon as the leader can be reached again. */
     private void returnToLeader(NodeStream<ClientFrame, EncodedServerFrame> from) {
         String leader = nodePool.reportedLeader();
-        if (!leader.equals(from.address()) && nodePool.isUsable(leader) && route.mayMove()) {
+        if (!leader.equals(from.address()) && nodePool.isUsable(leader) && !route.isRecovering()) {
             Futures.whenDone(
                     fetchLeader.apply(leader),
                     (named, failure) -> loop.execute(() -> {

@@ -4,6 +4,7 @@ package dev.muster.client.internal.session;
 import dev.muster.client.internal.loop.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Optional;
 
 /**
  * The lease of a session, as far as the client knows: until when it certainly exists, and which keep-alives the registry has not
@@ -72,12 +73,13 @@ final class SessionLease {
         return keepAlives.isEmpty();
     }
 
-    /** The registry has renewed the lease. Returns whether the client has sent a keep-alive for that. */
-    boolean acknowledged() {
+    /** The registry has renewed the lease. Returns how long that took; empty if the client has sent no keep-alive for it. */
+    Optional<Duration> acknowledged() {
         Long sent = keepAlives.poll();
-        if (sent != null) {
-            validity.extend(sent, ttl);
+        if (sent == null) {
+            return Optional.empty();
         }
-        return sent != null;
+        validity.extend(sent, ttl);
+        return Optional.of(Duration.ofNanos(loop.nanoTime() - sent));
     }
 }

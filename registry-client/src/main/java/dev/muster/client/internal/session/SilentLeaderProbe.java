@@ -27,13 +27,17 @@ import org.jspecify.annotations.Nullable;
  * until the next one, until the session makes progress.
  *
  * <p>If the cause of the silence is overload, the probes of all clients add to it. So a node is not asked again before it has
- * answered, and after an outage, when all clients return, there are no frequent probes. Confined to the event loop.
+ * answered. After an outage, when all clients return, slow answers are normal, and each probe would need a further connection. The
+ * probes then begin so late that a session with the default ttl has changed its stream before. Confined to the event loop.
  */
 final class SilentLeaderProbe {
     static final Duration INTERVAL = Duration.ofMillis(150);
-    private static final Duration MAX_INTERVAL = Duration.ofSeconds(3);
+    static final Duration MAX_INTERVAL = Duration.ofSeconds(3);
     /** Any election has ended after this many probes. */
     private static final int FAST_PROBES = 10;
+
+    /** The probes that are left out after an outage. They are counted, because time also passes while this process lags. */
+    static final int SKIPPED_PROBES = 2;
 
     /** How long a node may be silent before another one that knows the leader replaces it. */
     static final Duration MIN_PATIENCE = Duration.ofSeconds(1);
@@ -53,6 +57,7 @@ final class SilentLeaderProbe {
     private final NodePool nodePool;
     private final Function<String, CompletableFuture<String>> fetchLeader;
     private final BooleanSupplier answerDue;
+    private final BooleanSupplier recovering;
     private final Moves moves;
 
     /** The other nodes that owe the answer to a probe. */
@@ -64,32 +69,33 @@ final class SilentLeaderProbe {
     private @Nullable Long unansweredStatusNanos;
 
     private Duration patience = MIN_PATIENCE;
-    private Duration firstInterval = INTERVAL;
     private int probes;
     private int nextNode;
     private EventLoop.@Nullable Timer timer;
 
     /**
      * {@code fetchLeader} asks the node at an address for the address of the leader, empty if unknown.
-     * {@code answerDue} returns whether the session still waits for an answer.
+     * {@code answerDue} returns whether the session still waits for an answer, and {@code recovering} whether all clients are
+     * returning.
      */
     SilentLeaderProbe(
             EventLoop loop,
             NodePool nodePool,
             Function<String, CompletableFuture<String>> fetchLeader,
             BooleanSupplier answerDue,
+            BooleanSupplier recovering,
             Moves moves) {
         this.loop = loop;
         this.nodePool = nodePool;
         this.fetchLeader = fetchLeader;
         this.answerDue = answerDue;
+        this.recovering = recovering;
         this.moves = moves;
     }
 
-    /** Starts to watch the node at this address, which now owes an answer. {@code outage} is whether all clients wait for one. */
-    void answerExpected(String silentAddress, boolean outage) {
+    /** Starts to watch the node at this address, which now owes an answer. */
+    void answerExpected(String silentAddress) {
         address = silentAddress;
-        firstInterval = outage ? MAX_INTERVAL : INTERVAL;
         messageReceived();
         if (timer == null) {
             timer = PatientTimer.start(loop, INTERVAL, this::check);
@@ -121,22 +127,26 @@ final class SilentLeaderProbe {
             return;
         }
         Duration silence = Duration.ofNanos(loop.nanoTime() - lastMessageNanos);
-        Duration remaining = firstInterval.minus(silence);
+        Duration remaining = INTERVAL.minus(silence);
         if (remaining.isNegative() || remaining.isZero()) {
-            probe();
+            if (++probes > SKIPPED_PROBES || !recovering.getAsBoolean()) {
+                probe();
+            }
             remaining = nextInterval();
         }
         timer = PatientTimer.start(loop, remaining, this::check);
     }
 
     private Duration nextInterval() {
+        if (recovering.getAsBoolean()) {
+            return MAX_INTERVAL;
+        }
         int doublings = Math.max(0, probes - FAST_PROBES);
-        Duration interval = firstInterval.multipliedBy(1L << Math.min(doublings, Short.SIZE));
+        Duration interval = INTERVAL.multipliedBy(1L << Math.min(doublings, Short.SIZE));
         return interval.compareTo(MAX_INTERVAL) < 0 ? interval : MAX_INTERVAL;
     }
 
     private void probe() {
-        probes++;
         String silent = address;
         long since = lastMessageNanos;
         List<String> others = nodePool.addresses().stream()

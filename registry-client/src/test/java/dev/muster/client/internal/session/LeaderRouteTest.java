@@ -4,6 +4,7 @@ package dev.muster.client.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.internal.loop.ManualEventLoop;
+import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,10 +34,34 @@ class LeaderRouteTest {
         }
 
         assertThat(route.redirects(true)).isFalse();
-        assertThat(route.isOutage()).isFalse();
-        loop.advance(LeaderRoute.MIN_STAY.minusMillis(1));
-        assertThat(route.mayMove()).isFalse();
+        assertStaysForAWhile();
+    }
+
+    @Test
+    void stayBeginsAgainWithASlowKeepAlive() {
+        route.streamEnded();
+        loop.advance(LeaderRoute.OUTAGE);
+        assertThat(route.redirects(true)).isFalse();
         loop.advance(LeaderRoute.MAX_STAY);
-        assertThat(route.mayMove()).isTrue();
+
+        route.keepAliveAnswered(LeaderRoute.SLOW_KEEP_ALIVE);
+
+        assertStaysForAWhile();
+    }
+
+    @Test
+    void slowKeepAliveAloneIsNoOutage() {
+        route.keepAliveAnswered(LeaderRoute.SLOW_KEEP_ALIVE);
+
+        assertThat(route.isRecovering()).isFalse();
+    }
+
+    private void assertStaysForAWhile() {
+        loop.advance(LeaderRoute.MIN_STAY.minusMillis(1));
+        route.keepAliveAnswered(Duration.ZERO);
+        assertThat(route.isRecovering()).isTrue();
+        loop.advance(LeaderRoute.MAX_STAY);
+        route.keepAliveAnswered(Duration.ZERO);
+        assertThat(route.isRecovering()).isFalse();
     }
 }
