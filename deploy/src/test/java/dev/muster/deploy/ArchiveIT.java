@@ -37,8 +37,11 @@ final class ArchiveIT {
         makeArchivesIn(folder.resolve("muster"));
         assertThat(classesOfTheCli()).contains("picocli.CommandLine source: shared objects file");
         assertThat(muster(Map.of("MUSTER_JAVA_OPTS", "-XshowSettings:properties"), "version")
-                        .text())
-                .contains("muster.preload = " + distribution.toRealPath().resolve("cds/preload-"));
+                        .lines())
+                .filteredOn(line -> line.contains("muster.preload = "))
+                .singleElement()
+                .satisfies(line -> assertThat(Files.readAllLines(Path.of(line.split(" = ", 2)[1])))
+                        .contains("io.grpc.Status"));
 
         Path classPath = distribution.resolve("lib/registry-cli.classpath");
         Files.writeString(classPath, Files.readString(classPath) + "\nanother build\n");

@@ -48,10 +48,10 @@ public final class Main {
     }
 
     private static Preloading preload() {
-        String log = System.getProperty("muster.preload");
-        return log == null || Runtime.getRuntime().availableProcessors() == 1
+        String list = System.getProperty("muster.preload");
+        return list == null || Runtime.getRuntime().availableProcessors() == 1
                 ? Preloading.NONE
-                : Preloading.start(Path.of(log), ClassLoader.getSystemClassLoader());
+                : Preloading.start(Path.of(list), ClassLoader.getSystemClassLoader());
     }
 
     private static MusterClient connect(Settings settings, Duration sessionTtl) {

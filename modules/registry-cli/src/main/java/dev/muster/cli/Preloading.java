@@ -4,31 +4,15 @@ package dev.muster.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Initializes the libraries of the client on a second thread while picocli reads the command line, which takes as long. The classes and
- * their order come from the log {@code class+init} of a command that {@code muster archive} has run, so they follow each change of a
- * library. A command works without them. Thread-safe.
+ * Initializes the libraries of the client on a second thread while picocli reads the command line, which takes as long. {@code muster archive}
+ * lists the classes. A command works without them. Thread-safe.
  */
 final class Preloading {
     /** Has nothing to do. */
     static final Preloading NONE = new Preloading(CompletableFuture.completedFuture(null));
-
-    /** Hidden classes, which cannot be found by name, have a plus sign. */
-    private static final Pattern INITIALIZED = Pattern.compile("Initializing '([^'+]+)'");
-
-    /** What reading a command line does not use. Two threads that initialize the same classes could wait for each other. */
-    private static final List<String> LIBRARIES = List.of(
-            "io/grpc/",
-            "com/google/",
-            "org/slf4j/",
-            "dev/muster/v1/",
-            "dev/muster/encoded/",
-            "dev/muster/client/internal/");
 
     private final CompletableFuture<Void> done;
 
@@ -36,23 +20,19 @@ final class Preloading {
         this.done = done;
     }
 
-    /** Starts to initialize the classes of this log. */
-    static Preloading start(Path log, ClassLoader loader) {
-        return new Preloading(CompletableFuture.runAsync(() -> initialize(log, loader), task -> {
+    /** Starts to initialize the classes in this file, which has a name on each line. */
+    static Preloading start(Path list, ClassLoader loader) {
+        return new Preloading(CompletableFuture.runAsync(() -> initialize(list, loader), task -> {
             Thread thread = new Thread(task, "muster-preloading");
             thread.setDaemon(true);
             thread.start();
         }));
     }
 
-    private static void initialize(Path log, ClassLoader loader) {
+    private static void initialize(Path list, ClassLoader loader) {
         try {
-            Matcher entry = INITIALIZED.matcher(Files.readString(log));
-            while (entry.find()) {
-                String name = entry.group(1);
-                if (LIBRARIES.stream().anyMatch(name::startsWith)) {
-                    initialize(name.replace('/', '.'), loader);
-                }
+            for (String name : Files.readAllLines(list)) {
+                initialize(name, loader);
             }
         } catch (IOException unreadable) {
             // The client initializes its classes itself.

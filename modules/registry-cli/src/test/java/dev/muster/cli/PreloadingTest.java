@@ -26,36 +26,18 @@ final class PreloadingTest {
     private Path folder;
 
     @Test
-    void onlyTheLibrariesOfTheClientAreInitializedInTheOrderOfTheLog() throws IOException {
-        preload("""
-                7 Initializing 'picocli/CommandLine$Tracer'(no method) (0x0000000800369548) by thread "main"
-                Start class verification for: io.grpc.Metadata
-                8 Initializing 'io/grpc/Status$Code' (0x0000000800384cc0) by thread "main"
-                9 Initializing 'io/grpc/Status$$Lambda+0x00000000210164e0'(no method) (0x00000000210164e0) by thread "main"
-                10 Initializing 'com/google/protobuf/ByteString' (0x0000000800372010)
-                """);
-
-        assertThat(requested).containsExactly("io.grpc.Status$Code", "com.google.protobuf.ByteString");
-    }
-
-    @Test
     void missingClassDoesNotStopTheOthers() throws IOException {
-        preload("""
-                1 Initializing 'io/grpc/Removed' (0x0000000800384cc0)
-                2 Initializing 'io/grpc/Status' (0x0000000800372010)
-                """);
+        Path list = Files.write(folder.resolve("list"), List.of("io.grpc.Removed", "io.grpc.Status"));
+
+        Preloading.start(list, loader).await();
 
         assertThat(requested).containsExactly("io.grpc.Removed", "io.grpc.Status");
     }
 
     @Test
-    void commandDoesNotFailWithoutTheLog() {
+    void commandDoesNotFailWithoutTheList() {
         Preloading.start(folder.resolve("deleted"), loader).await();
 
         assertThat(requested).isEmpty();
-    }
-
-    private void preload(String log) throws IOException {
-        Preloading.start(Files.writeString(folder.resolve("log"), log), loader).await();
     }
 }

@@ -12,6 +12,7 @@ import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.node.Endpoints;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -85,6 +86,13 @@ public final class TourCommand {
             @Parameters(paramLabel = "COPY", description = "The file to be written.") Path copy)
             throws IOException {
         ClassUpgrade.copy(jar, copy);
+        return ExitCode.OK.number();
+    }
+
+    @Command(name = "list-classes", header = "Prints the classes that commands initialize in advance.")
+    int listClasses(@Parameters(paramLabel = "LOG", description = "The log class+init of a command.") Path log)
+            throws IOException {
+        PreloadList.of(Files.readString(log)).forEach(context.console()::data);
         return ExitCode.OK.number();
     }
 
