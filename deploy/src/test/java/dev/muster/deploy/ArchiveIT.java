@@ -59,7 +59,7 @@ final class ArchiveIT {
         distribution = installation;
         Result copied = Script.run(folder, Map.of(), "cp", "-R", BUILT.toString(), installation.toString());
         assertThat(copied.code()).as(copied.text()).isZero();
-        Result made = muster(Map.of(), "archive");
+        Result made = muster(Map.of("MUSTER_CACERT", "ca-of-another-cluster.pem"), "archive");
         assertThat(made.code()).as(made.text()).isZero();
         assertThat(made.lines())
                 .hasSize(2)
