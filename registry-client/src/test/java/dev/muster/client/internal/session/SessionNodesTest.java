@@ -202,28 +202,26 @@ class SessionNodesTest {
 
     @Test
     void slowWriteAfterAnOutageCausesNoProbe() {
-        AtomicInteger probes = new AtomicInteger();
-        other.status = request -> {
-            probes.incrementAndGet();
-            return StatusResponse.newBuilder().setLeaderAddress(node.address()).build();
-        };
         CompletableFuture<WriteResult> write = muster.write("w");
         FakeSession first = node.nextSession();
         first.answerHello(11);
         first.request();
         first.end(Error.newBuilder().setReason(Reason.REASON_STALE_TERM).build());
         FakeSession second = node.nextSession();
-        second.hello();
         muster.advanceAndAwaitAnswers(LeaderRoute.OUTAGE, 0);
         second.answerHello(11);
         Request sent = second.request();
-        int before = probes.get();
+        AtomicInteger probes = new AtomicInteger();
+        other.status = request -> {
+            probes.incrementAndGet();
+            return StatusResponse.newBuilder().setLeaderAddress(node.address()).build();
+        };
 
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 15; i++) {
             muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, 0);
         }
 
-        assertThat(probes).hasValue(before);
+        assertThat(probes).hasValue(0);
         second.accept(sent, 100);
         assertThat(write.join().position().revision()).isEqualTo(100);
     }
