@@ -17,6 +17,7 @@ import dev.muster.testing.KeeperHost;
 import dev.muster.testing.QuietMachine;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +70,10 @@ final class KeeperTimesTest {
         units.forEach(unit -> awaitReady(unit, 0));
         keeper.kill();
         host.keeper(cluster);
-        units.forEach(unit -> awaitReady(unit, 0));
+        // The files of the units still have the state that the killed keeper wrote.
+        await("the next keeper answers")
+                .ignoreException(UncheckedIOException.class)
+                .until(() -> findIncidentSince(units.get(0), 0).isPresent());
         Measurements ofAdopted = new Measurements("time to detect the end of an adopted process");
         units.forEach(unit -> ofAdopted.add(measureDetection(unit)));
 
