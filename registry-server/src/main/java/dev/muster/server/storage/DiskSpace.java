@@ -32,6 +32,11 @@ public final class DiskSpace {
 
     /** Unlimited if the file system does not report its free space: a missing value is no reason to stop the node. */
     private static long usable(Path folder) {
+        // Finding the file store reads the table of mounts. It is only needed to tell a full disk from a failure.
+        long usable = folder.toFile().getUsableSpace();
+        if (usable > 0) {
+            return usable;
+        }
         try {
             FileStore store = Files.getFileStore(nearestExisting(folder));
             return store.getTotalSpace() == 0 ? Long.MAX_VALUE : store.getUsableSpace();

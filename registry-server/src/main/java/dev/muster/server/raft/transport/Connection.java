@@ -76,12 +76,13 @@ final class Connection implements Closeable {
     static Connection accept(Socket socket, PeerSecurity security) throws IOException {
         setOptions(socket);
         socket.setSoTimeout(GREETING_MILLIS);
-        Connection connection = new Connection(socket, security.accept(socket));
-        if (!Arrays.equals(connection.in.readNBytes(PROTOCOL.length), PROTOCOL)) {
+        PeerSecurity.Streams streams = security.accept(socket);
+        // Most connections only test the port, and end before they need a buffer.
+        if (!Arrays.equals(streams.in().readNBytes(PROTOCOL.length), PROTOCOL)) {
             throw new IOException("the other side does not use the protocol of nodes");
         }
         socket.setSoTimeout(0);
-        return connection;
+        return new Connection(socket, streams);
     }
 
     long ageNanos() {

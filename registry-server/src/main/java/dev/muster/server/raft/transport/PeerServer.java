@@ -10,6 +10,8 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
@@ -42,6 +44,9 @@ public final class PeerServer implements Closeable {
     private final PeerSecurity security;
     private final Handler handler;
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+    /** Reuses threads, because each other node tries a new connection every second. */
+    private final ExecutorService readers = Executors.newCachedThreadPool(task -> thread("muster-peer", task));
+
     private volatile @Nullable ServerSocket socket;
     private volatile boolean closed;
 
@@ -67,7 +72,7 @@ public final class PeerServer implements Closeable {
             throw e;
         }
         socket = bound;
-        thread("muster-peers", () -> accept(bound));
+        thread("muster-peers", () -> accept(bound)).start();
     }
 
     /** Returns the address at which this server listens. */
@@ -95,7 +100,7 @@ public final class PeerServer implements Closeable {
             if (connections.size() >= MAX_CONNECTIONS) {
                 throw new IOException("there are " + MAX_CONNECTIONS + " connections already");
             }
-            thread("muster-peer-" + accepted.getPort(), () -> serve(accepted));
+            readers.execute(() -> serve(accepted));
         } catch (IOException | RuntimeException | Error e) {
             Connection.close(accepted);
             throw e;
@@ -103,6 +108,7 @@ public final class PeerServer implements Closeable {
     }
 
     private void serve(Socket accepted) {
+        Thread.currentThread().setName("muster-peer-" + accepted.getPort());
         connections.add(accepted);
         try {
             if (!closed) {
@@ -144,16 +150,17 @@ public final class PeerServer implements Closeable {
         }
     }
 
-    private static void thread(String name, Runnable task) {
+    private static Thread thread(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
-        thread.start();
+        return thread;
     }
 
     /** Closes the port and all connections. */
     @Override
     public void close() throws IOException {
         closed = true;
+        readers.shutdown();
         ServerSocket bound = socket;
         if (bound != null) {
             bound.close();
