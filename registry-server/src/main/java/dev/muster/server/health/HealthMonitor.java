@@ -105,8 +105,8 @@ public final class HealthMonitor implements AutoCloseable {
             node.metrics.onDiskMeasured(measured.free(), measured.reserve());
         });
         diskLoop.every(STATE_COMPARISON_INTERVAL, stateComparison::start);
-        loop.every(CHECK_INTERVAL, selfProbe::run);
         loop.every(CHECK_INTERVAL, () -> {
+            selfProbe.run();
             peers.run();
             node.health.setFindings(new Findings(peers.unreachable(), warnings()));
             slowDisk.check(isLeader(), peers.diskMillis());

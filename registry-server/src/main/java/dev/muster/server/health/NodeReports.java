@@ -10,6 +10,7 @@ import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.OnDemandTimer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,8 @@ public final class NodeReports {
 
     private final String node;
     private final PeerCalls calls;
+    private final EventLoop loop;
+    private final OnDemandTimer deliveries;
     private final ArrayDeque<Report> pending = new ArrayDeque<>();
     private @Nullable Replica replica;
     private boolean sending;
@@ -42,7 +45,8 @@ public final class NodeReports {
     public NodeReports(String node, PeerCalls calls, EventLoop loop) {
         this.node = node;
         this.calls = calls;
-        loop.every(SEND_INTERVAL, this::sendNext);
+        this.loop = loop;
+        this.deliveries = new OnDemandTimer(loop, SEND_INTERVAL, this::sendNext, this::hasPending);
     }
 
     /** Starts the delivery: the replica knows the address of the leader. */
@@ -65,7 +69,12 @@ public final class NodeReports {
         }
         Report report = new Report(toLine(text), new CompletableFuture<>());
         pending.add(report);
+        loop.execute(deliveries::start);
         return report.delivered();
+    }
+
+    private synchronized boolean hasPending() {
+        return !pending.isEmpty();
     }
 
     /** Converts the text to one line that the registry accepts. */

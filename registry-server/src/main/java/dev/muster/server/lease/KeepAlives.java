@@ -6,6 +6,7 @@ import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.OnDemandTimer;
 import dev.muster.v1.KeepAliveResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ public final class KeepAlives {
     private final Replica replica;
     private final LeaseReaper reaper;
     private final EventLoop loop;
+    private final OnDemandTimer rechecks;
     private final Queue<Call> arrived = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean batchScheduled = new AtomicBoolean();
 
@@ -50,13 +52,13 @@ public final class KeepAlives {
         this.replica = replica;
         this.reaper = reaper;
         this.loop = loop;
+        this.rechecks = new OnDemandTimer(loop, RECHECK_INTERVAL, this::answerConfirmed, () -> !confirmed.isEmpty());
     }
 
     /** Starts processing keep-alives for the leases of this reaper. Both have to use the same event loop. */
     public static KeepAlives start(Replica replica, LeaseReaper reaper, EventLoop loop) {
         KeepAlives keepAlives = new KeepAlives(replica, reaper, loop);
         loop.execute(() -> reaper.onOutcome(keepAlives::answerConfirmed));
-        loop.every(RECHECK_INTERVAL, keepAlives::answerConfirmed);
         return keepAlives;
     }
 
@@ -100,6 +102,7 @@ public final class KeepAlives {
             return;
         }
         confirmed.addAll(calls);
+        rechecks.start();
         answerConfirmed();
     }
 

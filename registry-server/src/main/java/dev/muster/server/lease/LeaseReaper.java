@@ -16,6 +16,7 @@ import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.OnDemandTimer;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
 import java.time.Duration;
@@ -62,6 +63,7 @@ public final class LeaseReaper implements ReplicaListener {
 
     private final Replica replica;
     private final EventLoop loop;
+    private final OnDemandTimer ticks;
     private final LongConsumer expired;
     private final Queue<LeaseRenewals> renewals = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean updateQueued = new AtomicBoolean();
@@ -80,6 +82,7 @@ public final class LeaseReaper implements ReplicaListener {
     private LeaseReaper(Replica replica, EventLoop loop, LongConsumer expired) {
         this.replica = replica;
         this.loop = loop;
+        this.ticks = new OnDemandTimer(loop, TICK, this::tick, () -> term != 0);
         this.expired = expired;
     }
 
@@ -88,7 +91,6 @@ public final class LeaseReaper implements ReplicaListener {
         LeaseReaper reaper = new LeaseReaper(replica, loop, expired);
         replica.addListener(reaper);
         loop.execute(() -> reaper.followLeadership(replica.leadership()));
-        loop.every(TICK, reaper::tick);
         return reaper;
     }
 
@@ -162,6 +164,7 @@ public final class LeaseReaper implements ReplicaListener {
         deadlines.clear();
         renewals.clear();
         if (term != 0) {
+            ticks.start();
             lastTick = loop.nanos();
             scan(replica.state());
             returning = new ReturningSessions(replica.state().sessions().all(), lastTick);

@@ -10,7 +10,9 @@ import dev.muster.internal.v1.MarkDown;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replica;
+import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.OnDemandTimer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +33,7 @@ import java.util.concurrent.TimeUnit;
  * would fail when the owner's permissions end, and a third state of leases would change snapshots and each user of
  * leases.
  */
-public final class MissedChecks {
+public final class MissedChecks implements ReplicaListener {
     static final Duration TICK = Duration.ofMillis(500);
 
     /** The number of commands that may wait for their outcome. */
@@ -42,6 +44,7 @@ public final class MissedChecks {
 
     private final Replica replica;
     private final EventLoop loop;
+    private final OnDemandTimer ticks;
     private final AgentIndex index = new AgentIndex();
 
     private long term;
@@ -56,11 +59,20 @@ public final class MissedChecks {
     private MissedChecks(Replica replica, EventLoop loop) {
         this.replica = replica;
         this.loop = loop;
+        this.ticks = new OnDemandTimer(
+                loop, TICK, this::tick, () -> replica.leadership().leads());
     }
 
     /** Starts to mark instances. It goes on until the event loop is closed. */
     public static void start(Replica replica, EventLoop loop) {
-        loop.every(TICK, new MissedChecks(replica, loop)::tick);
+        MissedChecks checks = new MissedChecks(replica, loop);
+        replica.addListener(checks);
+        loop.execute(checks.ticks::start);
+    }
+
+    @Override
+    public void onLeadership(Leadership leadership) {
+        loop.execute(ticks::start);
     }
 
     private void tick() {

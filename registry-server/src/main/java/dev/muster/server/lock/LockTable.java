@@ -14,6 +14,7 @@ import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.OnDemandTimer;
 import dev.muster.v1.AcquireLockRequest;
 import dev.muster.v1.AcquireLockResponse;
 import dev.muster.v1.ListLocksRequest;
@@ -49,10 +50,11 @@ public final class LockTable implements ReplicaListener {
     static final int MAX_WAITING_CALLS = 50_000;
 
     private static final Duration TICK = Duration.ofMillis(100);
-    private static final int TICKS_PER_SEARCH = 10;
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
     private final Replica replica;
     private final EventLoop loop;
+    private final OnDemandTimer ticks;
     private final LongSupplier wallClock;
     private final AtomicInteger waitingCalls = new AtomicInteger();
     private final AtomicLong anonymousContenders = new AtomicLong();
@@ -68,11 +70,10 @@ public final class LockTable implements ReplicaListener {
     /** Null unless this node is the leader. */
     private @Nullable TermLog log;
 
-    private long ticks;
-
     private LockTable(Replica replica, EventLoop loop, LongSupplier wallClock) {
         this.replica = replica;
         this.loop = loop;
+        this.ticks = new OnDemandTimer(loop, TICK, this::tick, () -> !queues.isEmpty());
         this.wallClock = wallClock;
     }
 
@@ -80,7 +81,8 @@ public final class LockTable implements ReplicaListener {
     public static LockTable start(Replica replica, EventLoop loop, LongSupplier wallClock) {
         LockTable table = new LockTable(replica, loop, wallClock);
         replica.addListener(table);
-        loop.every(TICK, table::tick);
+        loop.execute(table::followLeadership);
+        loop.every(SWEEP_INTERVAL, table::sweep);
         return table;
     }
 
@@ -191,6 +193,7 @@ public final class LockTable implements ReplicaListener {
     }
 
     private LockQueue queue(String name, TermLog current) {
+        ticks.start();
         return queues.computeIfAbsent(name, missing -> new LockQueue(name, current, watched, loop, this::attend));
     }
 
@@ -223,13 +226,17 @@ public final class LockTable implements ReplicaListener {
         }
     }
 
-    private void tick() {
+    private void sweep() {
         followLeadership();
         watched.forgetOld(loop.nanos());
         released.forgetOld(loop.nanos());
-        if (log != null && ++ticks % TICKS_PER_SEARCH == 0) {
+        if (log != null) {
             searchHolds(log);
         }
+    }
+
+    private void tick() {
+        followLeadership();
         queues.values().forEach(LockQueue::tick);
         queues.values().removeIf(LockQueue::isIdle);
     }

@@ -164,8 +164,10 @@ public final class RpcServices {
         methods.complete();
         healthReporter.follow(backend.replica());
         contact.follow(healthReporter::isReady);
-        loop.every(READINESS_INTERVAL, healthReporter::reportSoon);
-        loop.every(READINESS_INTERVAL, dismissals::check);
+        loop.every(READINESS_INTERVAL, () -> {
+            dismissals.check();
+            healthReporter.report(backend.replica());
+        });
         metrics.followStatus(cluster::status);
         metrics.followKeepers(() -> {
             ServiceEntry keepers = backend.replica().state().catalog().service("muster", "keeper");

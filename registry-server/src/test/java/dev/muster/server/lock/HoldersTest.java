@@ -31,6 +31,17 @@ final class HoldersTest extends LockFixture {
     }
 
     @Test
+    void timerOfTheQueuesStopsWithTheLastLockAndStartsForTheNextOne() {
+        done(release(hold("a")));
+        pass(TTL);
+        assertThat(loop.waitingTasks()).as("only the sweep").isOne();
+
+        hold("b");
+        pass(TTL + 200);
+        assertThat(holder()).isEmpty();
+    }
+
+    @Test
     void renewedLockStaysAndOneThatHasExpiredIsNotRenewed() {
         AcquireLockResponse ann = hold("ann");
         for (int i = 0; i < 3; i++) {

@@ -56,6 +56,11 @@ public final class FakeEventLoop implements EventLoop {
         now += time.toNanos();
     }
 
+    /** The number of tasks that are queued or scheduled. */
+    public synchronized int waitingTasks() {
+        return tasks.size();
+    }
+
     /** Everything that tasks have thrown. */
     public List<Throwable> failures() {
         return failures;

@@ -42,7 +42,7 @@ public final class HealthReporter {
 
     /**
      * Starts to report the readiness of the replica. A node that loses contact with the leader stops being ready without an
-     * event, so {@link #reportSoon} has to be called periodically, too.
+     * event, so {@link #report} has to be called periodically, too.
      */
     public void follow(Replica replica) {
         followed = replica;
@@ -65,15 +65,15 @@ public final class HealthReporter {
         published.enterTerminalState();
     }
 
-    /** Checks the readiness in the executor. */
-    public void reportSoon() {
+    private void reportSoon() {
         Replica replica = followed;
         if (replica != null) {
             executor.execute(() -> report(replica));
         }
     }
 
-    private synchronized void report(Replica replica) {
+    /** Publishes the current readiness. Does not block. */
+    public synchronized void report(Replica replica) {
         Optional<String> why = health.notReady(replica);
         publish(
                 why.isEmpty() && health.degradedBecause().isEmpty(),
