@@ -87,6 +87,23 @@ final class LauncherIT {
     }
 
     @Test
+    void onlyTheDefaultHeapStartsSmall() throws Exception {
+        assertThat(call("server").lines()).contains("-Xms40m");
+        assertThat(run(jdk("17"), Map.of("MUSTER_HEAP", "1g"), "server").lines())
+                .noneMatch(option -> option.startsWith("-Xms"));
+    }
+
+    @Test
+    void heapSizesOfTheUserDoNotConflictWithThoseOfTheLauncher() throws Exception {
+        for (var option : Map.of("MUSTER_JAVA_OPTS", "-Xmx36m", "JAVA_TOOL_OPTIONS", "-XX:MaxHeapFreeRatio=50")
+                .entrySet()) {
+            Result result = run(Path.of(System.getProperty("java.home")), Map.ofEntries(option), "server", "--help");
+
+            assertThat(result.code()).as(result.text()).isZero();
+        }
+    }
+
+    @Test
     void itRunsThroughSymbolicLinks() throws Exception {
         Path link = Files.createSymbolicLink(folder.resolve("link"), LAUNCHER);
         Path second = Files.createSymbolicLink(folder.resolve("second link"), link);
