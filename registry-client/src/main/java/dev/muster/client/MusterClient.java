@@ -224,7 +224,7 @@ public interface MusterClient extends AutoCloseable {
      * <p>The client repeats the request only if the previous attempt was certainly not executed.
      *
      * @throws MusterException if the registry refuses the change or does not answer; if only the answer was lost, the
-     *     fate is {@link MusterException.Fate#UNKNOWN} and the change may have been executed
+     *     fate is {@link MusterException.Fate#UNKNOWN} and the change may be executed, now or later
      */
     WriteResult writeDirect(Change change);
 

@@ -73,6 +73,17 @@ public final class ChannelPool implements AutoCloseable {
         channels.forEach(pooled -> pooled.channel.resetConnectBackoff());
     }
 
+    /** Cancels all calls and closes their connections, without waiting. Later calls get new ones. */
+    void disconnect() {
+        removeAll().forEach(pooled -> pooled.channel.shutdownNow());
+    }
+
+    private synchronized List<PooledChannel> removeAll() {
+        List<PooledChannel> removed = List.copyOf(channels);
+        channels.clear();
+        return removed;
+    }
+
     /** Cancels all calls. Waits up to {@value #CLOSE_MILLIS} ms for each connection to close. */
     @Override
     public void close() {

@@ -14,6 +14,7 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +28,9 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
 
     private final LeaderLocator leader;
     private final Connector connector;
-    private final Map<String, ChannelPool> pools = new ConcurrentHashMap<>();
+    private final Map<String, ChannelPool> forwarding = new ConcurrentHashMap<>();
+    /** Apart from the others, because a barrier may go on waiting for a leader when forwarded calls are given up. */
+    private final Map<String, ChannelPool> barriers = new ConcurrentHashMap<>();
     /** The address to which each running request for a barrier was sent. */
     private final Map<Context.CancellableContext, String> confirming = new ConcurrentHashMap<>();
 
@@ -38,8 +41,22 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
 
     /** Reserves a channel for one call to the node at host:port. The caller closes the lease when the call has ended. */
     public ChannelPool.Lease take(String address) {
+        return take(forwarding, address);
+    }
+
+    private ChannelPool.Lease take(Map<String, ChannelPool> pools, String address) {
         return pools.computeIfAbsent(address, to -> new ChannelPool(() -> connector.connect(to)))
                 .take();
+    }
+
+    /**
+     * Closes the connections of forwarded calls, unless a leader is known again. TCP would deliver their writes when the network
+     * heals, long after the callers have given up, and these would replace newer ones.
+     */
+    public void discardUndelivered() {
+        if (!leader.isKnown()) {
+            forwarding.values().forEach(ChannelPool::disconnect);
+        }
     }
 
     /** Returns the deadline for a call on one of the channels. */
@@ -64,9 +81,11 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
     /** Connects to a new leader at once, regardless of the backoff after earlier failures, and stops waiting for the old one. */
     @Override
     public void onLeadership(Leadership leadership) {
-        ChannelPool pool = pools.get(leadership.leaderAddress());
-        if (pool != null) {
-            pool.resetBackoff();
+        for (Map<String, ChannelPool> pools : List.of(forwarding, barriers)) {
+            ChannelPool pool = pools.get(leadership.leaderAddress());
+            if (pool != null) {
+                pool.resetBackoff();
+            }
         }
         confirming.forEach((call, address) -> cancelIfReplaced(call, address, leadership));
     }
@@ -79,7 +98,8 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
 
     @Override
     public void close() {
-        pools.values().forEach(ChannelPool::close);
+        forwarding.values().forEach(ChannelPool::close);
+        barriers.values().forEach(ChannelPool::close);
     }
 
     /** All reads of a follower wait for this call. So it neither ends with the call of one reader, nor outlasts its leader. */
@@ -99,7 +119,7 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
     }
 
     private CompletableFuture<Freshness.Point> ask(String address) {
-        ChannelPool.Lease lease = take(address);
+        ChannelPool.Lease lease = take(barriers, address);
         CompletableFuture<Freshness.Point> point = new CompletableFuture<>();
         var unused = point.whenComplete((answer, failure) -> lease.close());
         ClusterGrpc.newStub(lease.channel())

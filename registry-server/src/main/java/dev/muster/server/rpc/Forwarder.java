@@ -101,6 +101,7 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
             calls.forEach(call -> call.onNewLeader(address));
         } else if (!leader.isKnown()) {
             calls.forEach(ForwardedCall::onLeaderLost);
+            link.discardUndelivered();
         }
     }
 

@@ -15,6 +15,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.EventExecutor;
@@ -147,6 +148,8 @@ public final class RpcServer implements AutoCloseable {
                 .eventLoopGroup(connections)
                 .channelType(NioSocketChannel.class)
                 .maxInboundMessageSize(MAX_REPLY_BYTES)
+                // Closing discards what the leader has not received; see LeaderLink#discardUndelivered.
+                .withOption(ChannelOption.SO_LINGER, 0)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .build();

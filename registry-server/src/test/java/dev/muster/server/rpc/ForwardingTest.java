@@ -2,6 +2,7 @@
 package dev.muster.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.server.Hang;
@@ -31,6 +32,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +108,27 @@ final class ForwardingTest {
         Error refused = Refusals.error(() -> follower.registry().register(Replicas.register("orders", "a", 0)));
 
         assertThat(refused.getReason()).isEqualTo(Reason.REASON_NOT_LEADER);
+    }
+
+    /** After an orderly close, TCP would go on trying to deliver the writes. */
+    @Test
+    void connectionToALostLeaderIsResetAndTheNextWriteGetsANewOne() throws IOException {
+        try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            mute.setSoTimeout((int) Hang.LIMIT.toMillis());
+            for (int term = 2; term <= 3; term++) {
+                following.know(new Leadership(false, term, "node-3", "127.0.0.1:" + mute.getLocalPort()));
+                var write = RegistryGrpc.newFutureStub(follower.channel).register(Replicas.register("orders", "a", 0));
+                try (Socket connection = mute.accept()) {
+                    // Before a keep-alive would end the connection.
+                    connection.setSoTimeout(8_000);
+                    following.know(Leadership.unknown(term));
+
+                    assertThatThrownBy(connection.getInputStream()::readAllBytes)
+                            .hasMessage("Connection reset");
+                    await().until(write::isDone);
+                }
+            }
+        }
     }
 
     @Test
