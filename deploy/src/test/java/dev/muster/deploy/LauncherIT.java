@@ -95,8 +95,13 @@ final class LauncherIT {
 
     @Test
     void heapSizesOfTheUserDoNotConflictWithThoseOfTheLauncher() throws Exception {
-        for (var option : Map.of("MUSTER_JAVA_OPTS", "-Xmx36m", "JAVA_TOOL_OPTIONS", "-XX:MaxHeapFreeRatio=50")
-                .entrySet()) {
+        String ratio = "-XX:MaxHeapFreeRatio=50";
+        Files.writeString(folder.resolve("options"), ratio);
+        for (var option : List.of(
+                Map.entry("MUSTER_JAVA_OPTS", "-Xmx36m"),
+                Map.entry("MUSTER_JAVA_OPTS", "@options"),
+                Map.entry("JAVA_TOOL_OPTIONS", "-XX:VMOptionsFile=options"),
+                Map.entry("_JAVA_OPTIONS", ratio))) {
             Result result = run(Path.of(System.getProperty("java.home")), Map.ofEntries(option), "server", "--help");
 
             assertThat(result.code()).as(result.text()).isZero();
