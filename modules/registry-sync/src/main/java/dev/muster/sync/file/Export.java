@@ -18,6 +18,7 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.common.NonPrintableStyle;
+import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /** Turns listed instances into documents that {@link InstanceFiles} reads. Equal instances give equal texts. Stateless. */
@@ -58,7 +59,7 @@ public final class Export {
         boolean hasInvisible =
                 documents.toString().codePoints().anyMatch(each -> Character.getType(each) == Character.FORMAT);
         DumpSettings settings = DumpSettings.builder()
-                .setSchema(new CoreSchema())
+                .setSchema(new SchemaWithOneResolver())
                 .setDefaultFlowStyle(FlowStyle.BLOCK)
                 .setIndicatorIndent(2)
                 .setIndentWithIndicator(true)
@@ -98,5 +99,15 @@ public final class Export {
         }
         item.values().removeIf(value -> value.equals("") || value.equals(Map.of()));
         return item;
+    }
+
+    /** The serializer asks for the resolver twice for each scalar, and {@link CoreSchema} builds a new one each time. */
+    private static final class SchemaWithOneResolver extends CoreSchema {
+        private final ScalarResolver resolver = super.getScalarResolver();
+
+        @Override
+        public ScalarResolver getScalarResolver() {
+            return resolver;
+        }
     }
 }
