@@ -46,6 +46,7 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -173,7 +174,11 @@ final class AnonymousXdsTest {
         assertThat(hasInstances(anonymous(), "orders")).isTrue();
 
         ManagedChannel third = anonymous();
-        assertThat(endOf(follow(third, "orders")).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        Status refusal = endOf(follow(third, "orders"));
+        // The client of gRPC reports the end of a connection as UNKNOWN if it notices that during a write.
+        assertThat(refusal)
+                .matches(status -> status.getCode() == Status.Code.UNAVAILABLE
+                        || status.getCause() instanceof ClosedChannelException);
         third.shutdownNow();
 
         first.shutdownNow();
