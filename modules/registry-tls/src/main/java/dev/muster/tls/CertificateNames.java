@@ -18,6 +18,9 @@ public final class CertificateNames {
     /** Starts the URI that identifies a node. The name of the node follows. */
     public static final String NODE_URI = "muster://node/";
 
+    /** The common name of the authorities that {@code muster tls} creates. */
+    public static final String OWN_AUTHORITY = "Muster CA";
+
     private static final int DNS_NAME = 2;
     private static final int URI = 6;
     private static final int IP_ADDRESS = 7;

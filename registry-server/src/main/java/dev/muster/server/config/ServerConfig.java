@@ -5,6 +5,7 @@ import dev.muster.config.HostPort;
 import dev.muster.config.node.Member;
 import dev.muster.config.node.Ports;
 import dev.muster.config.node.Preset;
+import dev.muster.config.node.TlsEngine;
 import dev.muster.config.node.TlsMode;
 import dev.muster.tls.TlsFiles;
 import java.nio.file.Path;
@@ -97,10 +98,16 @@ public record ServerConfig(
      *
      * @param mode which connections the node accepts and opens
      * @param files the certificates; present unless the mode is {@link TlsMode#OFF}
+     * @param engine the implementation at the ports for clients
      */
-    public record Tls(TlsMode mode, Optional<TlsFiles> files) {
+    public record Tls(TlsMode mode, Optional<TlsFiles> files, TlsEngine engine) {
         /** Plaintext only. */
         public static final Tls OFF = new Tls(TlsMode.OFF, Optional.empty());
+
+        /** Uses the default engine. */
+        public Tls(TlsMode mode, Optional<TlsFiles> files) {
+            this(mode, files, TlsEngine.AUTO);
+        }
     }
 
     /**

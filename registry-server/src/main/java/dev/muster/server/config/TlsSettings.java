@@ -5,6 +5,7 @@ import dev.muster.config.FileProblem;
 import dev.muster.config.SecretFile;
 import dev.muster.config.node.SettingKeys;
 import dev.muster.config.node.Settings;
+import dev.muster.config.node.TlsEngine;
 import dev.muster.config.node.TlsMode;
 import dev.muster.tls.CertificateNames;
 import dev.muster.tls.TlsCredentials;
@@ -24,6 +25,7 @@ final class TlsSettings {
     /** Returns the settings of the node with this name. Records a problem if a file is missing or cannot be used. */
     ServerConfig.Tls read(String node) {
         TlsMode mode = settings.get(SettingKeys.TLS_MODE);
+        TlsEngine engine = settings.get(SettingKeys.TLS_ENGINE);
         if (mode == TlsMode.OFF) {
             return ServerConfig.Tls.OFF;
         }
@@ -35,7 +37,7 @@ final class TlsSettings {
             checkFiles(files, node);
             files.key().flatMap(SecretFile::warning).ifPresent(settings::warn);
         }
-        return new ServerConfig.Tls(mode, Optional.of(files));
+        return new ServerConfig.Tls(mode, Optional.of(files), engine);
     }
 
     private void checkFiles(TlsFiles files, String node) {

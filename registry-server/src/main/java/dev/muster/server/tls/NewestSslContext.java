@@ -1,19 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.tls;
 
+import dev.muster.config.node.TlsEngine;
 import dev.muster.tls.TlsCredentials;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A TLS context that uses the newest credentials for each new connection. Thread-safe.
@@ -23,6 +30,8 @@ import javax.net.ssl.SSLSessionContext;
  * longer accepted.
  */
 final class NewestSslContext extends SslContext {
+    private static final Logger LOG = LoggerFactory.getLogger(NewestSslContext.class);
+
     /** Creates the context for some credentials. */
     private interface Factory {
         SslContextBuilder builder(TlsCredentials credentials);
@@ -41,32 +50,41 @@ final class NewestSslContext extends SslContext {
     }
 
     /** Creates the context of the client port. */
-    static SslContext forServer(Supplier<TlsCredentials> credentials, ClientAuth clientAuth) {
-        return new NewestSslContext(credentials, newest -> forHttp2(server(newest, clientAuth)));
+    static SslContext forServer(Supplier<TlsCredentials> credentials, ClientAuth clientAuth, TlsEngine engine) {
+        return new NewestSslContext(credentials, newest -> {
+            Optional<String> obstacle = NativeTls.obstacle(engine, newest);
+            LOG.info(
+                    "TLS for clients uses {}",
+                    obstacle.map(why -> "the JDK: " + why).orElse("BoringSSL"));
+            return GrpcSslContexts.configure(server(newest, clientAuth), provider(obstacle));
+        });
     }
 
     /** Creates the context of the HTTP port, which speaks HTTP/1.1. */
-    static SslContext forHttp(Supplier<TlsCredentials> credentials) {
+    static SslContext forHttp(Supplier<TlsCredentials> credentials, TlsEngine engine) {
         return new NewestSslContext(
-                credentials, newest -> server(newest, ClientAuth.OPTIONAL).sslProvider(SslProvider.JDK));
+                credentials,
+                newest ->
+                        server(newest, ClientAuth.OPTIONAL).sslProvider(provider(NativeTls.obstacle(engine, newest))));
+    }
+
+    private static SslProvider provider(Optional<String> obstacle) {
+        return obstacle.isPresent() ? SslProvider.JDK : SslProvider.OPENSSL;
     }
 
     private static SslContextBuilder server(TlsCredentials newest, ClientAuth clientAuth) {
-        return SslContextBuilder.forServer(
-                        newest.keys().orElseThrow(() -> new IllegalStateException("a node needs a certificate")))
+        KeyManager key = newest.keys().orElseThrow(() -> new IllegalStateException("a node needs a certificate"));
+        // Without the cache, BoringSSL would parse key and certificate for each handshake.
+        return SslContextBuilder.forServer(new OpenSslCachingX509KeyManagerFactory(new KeyManagerFactoryWrapper(key)))
                 .clientAuth(clientAuth);
-    }
-
-    private static SslContextBuilder forHttp2(SslContextBuilder builder) {
-        return GrpcSslContexts.configure(builder, SslProvider.JDK);
     }
 
     /** Creates the context of connections to other nodes. */
     static SslContext forClient(Supplier<TlsCredentials> credentials) {
         return new NewestSslContext(
                 credentials,
-                newest -> forHttp2(
-                        SslContextBuilder.forClient().keyManager(newest.keys().orElse(null))));
+                newest -> GrpcSslContexts.configure(
+                        SslContextBuilder.forClient().keyManager(newest.keys().orElse(null)), SslProvider.JDK));
     }
 
     private Built build(TlsCredentials newest) {

@@ -2,6 +2,7 @@
 package dev.muster.server.tls;
 
 import dev.muster.address.HostResolver;
+import dev.muster.config.node.TlsEngine;
 import dev.muster.config.node.TlsMode;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.raft.transport.PeerSecurity;
@@ -37,12 +38,13 @@ import java.util.function.Supplier;
  */
 public final class NodeTls {
     /** Plaintext only. */
-    public static final NodeTls OFF = new NodeTls(TlsMode.OFF, Optional.empty());
+    public static final NodeTls OFF = new NodeTls(TlsMode.OFF, TlsEngine.JDK, Optional.empty());
 
     /** The use of a node's own certificate in {@link #certificateExpiry}. */
     public static final String NODE = "node";
 
     private final TlsMode mode;
+    private final TlsEngine engine;
     private final Optional<Supplier<TlsCredentials>> credentials;
     /** The context of connections to the client ports of other nodes; empty if they use plaintext. */
     private final Optional<SslContext> outgoing;
@@ -50,11 +52,12 @@ public final class NodeTls {
     private final Optional<SslContext> http;
 
     /** {@code credentials} returns the newest ones; empty in mode {@link TlsMode#OFF}. */
-    NodeTls(TlsMode mode, Optional<Supplier<TlsCredentials>> credentials) {
+    NodeTls(TlsMode mode, TlsEngine engine, Optional<Supplier<TlsCredentials>> credentials) {
         this.mode = mode;
+        this.engine = engine;
         this.credentials = credentials;
         this.outgoing = credentials.filter(newest -> mode.connectsWithTls()).map(NewestSslContext::forClient);
-        this.http = credentials.map(NewestSslContext::forHttp);
+        this.http = credentials.map(newest -> NewestSslContext.forHttp(newest, engine));
     }
 
     /**
@@ -68,7 +71,7 @@ public final class NodeTls {
         }
         try {
             ReloadingTls credentials = ReloadingTls.ofNode(config.files().get());
-            return new NodeTls(config.mode(), Optional.of(credentials::current));
+            return new NodeTls(config.mode(), config.engine(), Optional.of(credentials::current));
         } catch (IOException e) {
             throw new UncheckedIOException("the TLS files cannot be used: " + e, e);
         }
@@ -119,7 +122,7 @@ public final class NodeTls {
     private ServerCredentials clientPort(ClientAuth certificates) {
         return credentials
                 .map(newest -> InternalNettyServerCredentials.create(new TlsOrPlaintext(
-                        NewestSslContext.forServer(newest, certificates),
+                        NewestSslContext.forServer(newest, certificates, engine),
                         mode.acceptsPlaintext()
                                 ? InternalProtocolNegotiators.serverPlaintext()
                                 : new PlaintextRefusal())))

@@ -12,6 +12,7 @@ import dev.muster.config.node.Preset;
 import dev.muster.config.node.Setting;
 import dev.muster.config.node.SettingKey;
 import dev.muster.config.node.SettingKeys;
+import dev.muster.config.node.TlsEngine;
 import dev.muster.config.node.TlsMode;
 import dev.muster.core.Limits;
 import dev.muster.server.config.ServerConfig.Bridges;
@@ -119,6 +120,7 @@ final class ServerConfigLoaderTest {
         values.put("tls.ca", certificates.resolve("ca.pem").toString());
         values.put("tls.cert", certificates.resolve("n2.pem").toString());
         values.put("tls.key", certificates.resolve("n2-key.pem").toString());
+        values.put("tls.engine", "jdk");
         values.put("http", "off");
         values.put("http.hosts", "muster.example.org, registry");
         values.put("http.monitoring", "0.0.0.0:7490");
@@ -173,7 +175,8 @@ final class ServerConfigLoaderTest {
                         Optional.of(TlsFiles.of(
                                 certificates.resolve("ca.pem"),
                                 certificates.resolve("n2.pem"),
-                                certificates.resolve("n2-key.pem")))),
+                                certificates.resolve("n2-key.pem"))),
+                        TlsEngine.JDK),
                 new Http(false, List.of("muster.example.org", "registry"), Optional.of(new HostPort("0.0.0.0", 7490))),
                 new Bridges(
                         true,
@@ -280,6 +283,7 @@ final class ServerConfigLoaderTest {
                   requests: 50
                 tls:
                   mode: allow
+                  engine: jdk
                   ca: "$certificates/ca.pem"
                   cert: "$certificates/n2.pem"
                   key: "$certificates/n2-key.pem"

@@ -4,6 +4,7 @@ package dev.muster.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.config.node.TlsEngine;
 import dev.muster.config.node.TlsMode;
 import dev.muster.server.Hang;
 import dev.muster.server.peer.PeerCalls;
@@ -41,15 +42,25 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(Hang.SECONDS)
+@ParameterizedClass
+@EnumSource(
+        value = TlsEngine.class,
+        names = {"AUTO", "JDK"})
 final class NodeTlsTest {
     private static final int TIMEOUT_MILLIS = 20_000;
 
     @TempDir
     private static Path folder;
+
+    @Parameter
+    private TlsEngine engine;
 
     @BeforeAll
     static void createCertificates() throws IOException {
@@ -92,6 +103,7 @@ final class NodeTlsTest {
             // This client trusts the server, so that only the server can reject the connection.
             NodeTls stranger = new NodeTls(
                     TlsMode.REQUIRE,
+                    engine,
                     Optional.of(() -> load(TlsFiles.of(
                             folder.resolve("own/ca.pem"),
                             folder.resolve("other/n2.pem"),
@@ -157,7 +169,7 @@ final class NodeTlsTest {
     @Test
     void newConnectionsUseTheNewestCertificateOnBothPorts() throws IOException {
         AtomicReference<TlsCredentials> newest = new AtomicReference<>(credentials("own", "n1"));
-        try (Ports ports = new Ports(new NodeTls(TlsMode.PREFER, Optional.of(newest::get)))) {
+        try (Ports ports = new Ports(new NodeTls(TlsMode.PREFER, engine, Optional.of(newest::get)))) {
             assertThat(ports.certificates()).containsOnly(newest.get().chain().get(0));
 
             newest.set(credentials("own", "n2"));
@@ -177,11 +189,11 @@ final class NodeTlsTest {
                         Duration.ofDays(1));
     }
 
-    private static NodeTls tls(String mode, String authority, String owner) {
+    private NodeTls tls(String mode, String authority, String owner) {
         TlsCredentials credentials = credentials(authority, owner);
         return mode.equals("off")
                 ? NodeTls.OFF
-                : new NodeTls(TlsMode.valueOf(mode.toUpperCase(Locale.ROOT)), Optional.of(() -> credentials));
+                : new NodeTls(TlsMode.valueOf(mode.toUpperCase(Locale.ROOT)), engine, Optional.of(() -> credentials));
     }
 
     private static TlsCredentials credentials(String authority, String owner) {

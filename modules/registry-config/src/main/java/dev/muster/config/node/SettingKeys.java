@@ -54,6 +54,11 @@ public final class SettingKeys {
             "tls.cert", "PEM file with the certificate of this node", "/etc/muster/n1.pem", SettingParsers::folder);
     public static final SettingKey<Path> TLS_KEY = SettingKey.of(
             "tls.key", "PEM file with the private key of this node", "/etc/muster/n1-key.pem", SettingParsers::folder);
+    public static final SettingKey<TlsEngine> TLS_ENGINE = SettingKey.withDefault(
+            "tls.engine",
+            "the implementation of TLS for clients: auto, native or jdk",
+            "auto",
+            Values.oneOf(TlsEngine.class));
     public static final SettingKey<Boolean> HTTP =
             SettingKey.withDefault("http", "the HTTP port, on or off", "on", SettingParsers::onOrOff);
     public static final SettingKey<List<String>> HTTP_HOSTS = SettingKey.of(
@@ -198,6 +203,7 @@ public final class SettingKeys {
             TLS_CA,
             TLS_CERT,
             TLS_KEY,
+            TLS_ENGINE,
             HTTP,
             HTTP_HOSTS,
             HTTP_MONITORING,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tls.authority;
 
+import dev.muster.tls.CertificateNames;
 import dev.muster.tls.PemFile;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 public final class TlsFolder {
     private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3_650);
     private static final String AUTHORITY = "ca";
-    private static final String AUTHORITY_NAME = "Muster CA";
+
     private static final String SUFFIX = ".pem";
     private static final String KEY_SUFFIX = "-key.pem";
     /** The authorities that {@link #replaceAuthority} has replaced. No certificate has this name. */
@@ -53,7 +54,7 @@ public final class TlsFolder {
         requireAbsent(subjects);
         Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        write(AUTHORITY, issuer.authority(AUTHORITY_NAME, now, AUTHORITY_VALIDITY));
+        write(AUTHORITY, issuer.authority(CertificateNames.OWN_AUTHORITY, now, AUTHORITY_VALIDITY));
         issue(subjects, now, validity);
     }
 
@@ -85,7 +86,7 @@ public final class TlsFolder {
                 former.add(trusted.get(0));
                 PemFile.write(folder.resolve(FORMER), former);
             }
-            Credential next = issuer.authority(AUTHORITY_NAME, now, AUTHORITY_VALIDITY);
+            Credential next = issuer.authority(CertificateNames.OWN_AUTHORITY, now, AUTHORITY_VALIDITY);
             PemFile.write(file(AUTHORITY, KEY_SUFFIX), next.key());
             PemFile.write(
                     file(AUTHORITY, SUFFIX),

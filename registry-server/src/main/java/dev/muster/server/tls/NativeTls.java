@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.tls;
+
+import dev.muster.config.node.TlsEngine;
+import dev.muster.tls.CertificateNames;
+import dev.muster.tls.TlsCredentials;
+import io.netty.handler.ssl.OpenSsl;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.interfaces.ECPublicKey;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether BoringSSL answers the handshakes of clients, for which it needs a fraction of the processor time of the JDK. Stateless.
+ *
+ * <p>BoringSSL does not ask for certificates with keys of Ed25519 or P-521, and Netty cannot change that. A node does not know the keys
+ * of its clients in advance, unless {@code muster tls} issues them. So other authorities need the consent of the operator.
+ */
+final class NativeTls {
+
+    private static final Set<Integer> CURVE_BITS = Set.of(256, 384);
+
+    private NativeTls() {}
+
+    /** Why the JDK has to answer; empty if BoringSSL can. Loads the library only if nothing else is against it. */
+    static Optional<String> obstacle(TlsEngine engine, TlsCredentials credentials) {
+        if (engine == TlsEngine.JDK) {
+            return Optional.of("tls.engine is jdk");
+        }
+        if (engine == TlsEngine.AUTO && !trustsOnlyOwnAuthorities(credentials)) {
+            return Optional.of(
+                    "tls.ca has an authority that 'muster tls' has not made; if all clients have keys of RSA, P-256 or P-384,"
+                            + " tls.engine=native makes handshakes faster");
+        }
+        if (!isSupported(credentials.chain().get(0).getPublicKey())) {
+            return Optional.of("the key of this node is not of RSA, P-256 or P-384");
+        }
+        if (usesMusl()) {
+            return Optional.of("BoringSSL needs the GNU C library");
+        }
+        return OpenSsl.isAvailable()
+                ? Optional.empty()
+                : Optional.of(
+                        "BoringSSL cannot be loaded (expected: Linux on x86-64 or ARM64, and a temporary folder that allows execution)");
+    }
+
+    private static boolean trustsOnlyOwnAuthorities(TlsCredentials credentials) {
+        return Arrays.stream(credentials.trust().getAcceptedIssuers())
+                .map(CertificateNames::common)
+                .allMatch(CertificateNames.OWN_AUTHORITY::equals);
+    }
+
+    private static boolean isSupported(PublicKey key) {
+        return key instanceof ECPublicKey point
+                ? CURVE_BITS.contains(point.getParams().getCurve().getField().getFieldSize())
+                : key.getAlgorithm().equals("RSA");
+    }
+
+    /** With musl, as on Alpine Linux, the attempt to load the library can crash the JVM. */
+    private static boolean usesMusl() {
+        try (Stream<String> mappings = Files.lines(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1)) {
+            return mappings.anyMatch(mapping -> mapping.contains("/ld-musl-"));
+        } catch (IOException notLinux) {
+            return false;
+        }
+    }
+}
