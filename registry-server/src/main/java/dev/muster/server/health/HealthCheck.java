@@ -5,6 +5,7 @@ import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.ReplicaException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,16 +20,14 @@ final class HealthCheck {
      */
     static final int THRESHOLD = 5;
 
-    /** While a stable check may rest, one successful attempt counts for this many runs. */
-    static final int REST = 5;
-
     private final String failure;
     private final Supplier<? extends CompletableFuture<?>> attempt;
-    private final BooleanSupplier mayRest;
+    private final IntSupplier interval;
     private BooleanSupplier isProven = () -> false;
     private @Nullable CompletableFuture<?> running;
     private int misses;
     private int successes;
+    private int runsSinceAttempt;
     private String cause = "";
 
     /**
@@ -38,14 +37,14 @@ final class HealthCheck {
      * @param attempt starts an attempt; the future completes normally on success and exceptionally on failure
      */
     HealthCheck(String failure, Supplier<? extends CompletableFuture<?>> attempt) {
-        this(failure, attempt, () -> false);
+        this(failure, attempt, () -> 1);
     }
 
-    /** Creates a check with expensive attempts. It makes fewer of them while it is stable and {@code mayRest} is true. */
-    HealthCheck(String failure, Supplier<? extends CompletableFuture<?>> attempt, BooleanSupplier mayRest) {
+    /** Creates a check with expensive attempts. While it is stable, one successful attempt counts for {@code interval} runs. */
+    HealthCheck(String failure, Supplier<? extends CompletableFuture<?>> attempt, IntSupplier interval) {
         this.failure = failure;
         this.attempt = attempt;
-        this.mayRest = mayRest;
+        this.interval = interval;
     }
 
     /**
@@ -57,23 +56,22 @@ final class HealthCheck {
         return this;
     }
 
-    /** Records the result of the last attempt. Starts another attempt unless the last one is still running, or the check rests. */
+    /** Records the result of the last attempt. Starts another attempt unless the last one is still running, or still counts. */
     void run() {
+        runsSinceAttempt++;
         if (isProven.getAsBoolean()) {
             recordSuccess();
             return;
         }
         CompletableFuture<?> last = running;
+        boolean wasDone = last != null && last.isDone();
         if (last != null) {
             record(last);
         }
-        if (last == null || (last.isDone() && !rests())) {
+        if (last == null || (wasDone && (!isStable() || runsSinceAttempt >= interval.getAsInt()))) {
+            runsSinceAttempt = 0;
             running = attempt.get();
         }
-    }
-
-    private boolean rests() {
-        return isStable() && successes % REST != 0 && mayRest.getAsBoolean();
     }
 
     private void record(CompletableFuture<?> last) {

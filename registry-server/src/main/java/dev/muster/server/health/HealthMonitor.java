@@ -19,6 +19,7 @@ import dev.muster.server.storage.StorageException;
 import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.TaskFailureListener;
 import dev.muster.server.task.ThreadEventLoop;
+import dev.muster.v1.StatusResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,9 @@ public final class HealthMonitor implements AutoCloseable {
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STATE_COMPARISON_INTERVAL = Duration.ofSeconds(10);
+
+    /** The checks between two calls of a node to its own client port. A node that stops serving its clients makes the first one at once. */
+    private static final int SELF_CALL_INTERVAL = 5;
 
     /** The time for the last report of a node with a wrong state. The process ends afterwards, reported or not. */
     private static final Duration LAST_REPORT_TIMEOUT = Duration.ofSeconds(2);
@@ -99,7 +103,7 @@ public final class HealthMonitor implements AutoCloseable {
                         new HealthCheck(
                                         "this node has not answered at " + address,
                                         () -> node.calls.status(address),
-                                        () -> !isLeader())
+                                        () -> SELF_CALL_INTERVAL)
                                 .provenBy(node.health::takeClientServed)),
                 reactions,
                 leadership);
@@ -109,6 +113,7 @@ public final class HealthMonitor implements AutoCloseable {
         Runnable checkMemory = () ->
                 node.health.setMemory(quota.run(node.replica.state(), isLeader(), Heap.measure(), peers.heapBytes()));
         loop.execute(checkMemory);
+        loop.execute(() -> node.replica.answerPingsWith(this::healthForPeers));
         diskLoop.every(CHECK_INTERVAL, () -> {
             DiskSpace.Measurement measured = diskSpace.check();
             node.metrics.onDiskMeasured(measured.free(), measured.reserve());
@@ -121,6 +126,18 @@ public final class HealthMonitor implements AutoCloseable {
             node.health.setFindings(new Findings(peers.unreachable(), warnings()));
             slowDisk.check(isLeader(), peers.diskMillis());
         });
+    }
+
+    /** The fields of the status that {@link PeerMonitor} reads. */
+    private StatusResponse healthForPeers() {
+        return StatusResponse.newBuilder()
+                .setNode(node.replica.node())
+                .setReady(node.health.notReady(node.replica).isEmpty())
+                .setGrey(node.health.degradedBecause())
+                .setDiskMillis(node.health.diskMillis())
+                .setAppliedIndex(node.replica.progress().appliedIndex())
+                .setHeapBytes(node.health.memory().heap().maxBytes())
+                .build();
     }
 
     private List<String> warnings() {
@@ -196,7 +213,11 @@ public final class HealthMonitor implements AutoCloseable {
 
         @Override
         public CompletableFuture<FetchDigestsResponse> fetchStateHashes(Peer member) {
-            return node.calls.fetchDigests(member.clientAddress());
+            return node.calls.fetchDigests(member.clientAddress()).whenComplete((hashes, failure) -> {
+                if (failure != null) {
+                    peers.onCallFailed(member);
+                }
+            });
         }
 
         /** Marks the data folder first, so that no later start uses its data, even if the process is killed now. */

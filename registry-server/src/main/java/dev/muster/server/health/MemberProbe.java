@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * Runs the same health check against each of the other members. Reports when the check of a member begins to fail, and
@@ -25,19 +26,19 @@ final class MemberProbe {
      * @param attempt starts an attempt; the future completes normally on success and exceptionally on failure
      * @param failure describes the failure; the report appends its duration ("... for 5 s")
      * @param recovery describes the recovery
-     * @param mayRest whether fewer attempts are enough, see {@link HealthCheck#REST}
+     * @param interval for how many runs a successful attempt counts while the check is stable
      */
     record Probe(
             Function<Peer, CompletableFuture<?>> attempt,
             Function<Peer, String> failure,
             Function<Peer, String> recovery,
-            Predicate<Peer> mayRest) {
-        /** A check that never rests. */
+            ToIntFunction<Peer> interval) {
+        /** A check with an attempt in each run. */
         Probe(
                 Function<Peer, CompletableFuture<?>> attempt,
                 Function<Peer, String> failure,
                 Function<Peer, String> recovery) {
-            this(attempt, failure, recovery, peer -> false);
+            this(attempt, failure, recovery, peer -> 1);
         }
     }
 
@@ -73,7 +74,7 @@ final class MemberProbe {
                     added -> new HealthCheck(
                             probe.failure().apply(added),
                             () -> probe.attempt().apply(added),
-                            () -> probe.mayRest().test(added)));
+                            () -> probe.interval().applyAsInt(added)));
             check.run();
             if (check.isFailing() && reportsFailures.getAsBoolean() && reported.add(member)) {
                 report.accept(event + ": " + check.problem());

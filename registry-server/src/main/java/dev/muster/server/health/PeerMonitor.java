@@ -2,11 +2,11 @@
 package dev.muster.server.health;
 
 import dev.muster.server.health.MemberProbe.Probe;
+import dev.muster.server.raft.PingReply;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.v1.StatusResponse;
 import dev.muster.v1.UnreachablePort;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,16 +24,24 @@ import java.util.stream.Stream;
  * show a lag but not its cause, and events also reach operators without Prometheus.
  */
 final class PeerMonitor {
+    /** The runs between two status calls to a healthy member whose pings carry its health. */
+    static final int STATUS_INTERVAL = 30;
+
+    /** The same for an idle member of a release before 0.5.0. */
+    static final int OLDER_STATUS_INTERVAL = 5;
+
     /** The newest observations of one member. */
     private static final class Observations {
         private final RoundTrips roundTrips = new RoundTrips();
         private final LogProgress logProgress = new LogProgress();
         private volatile StatusResponse status = StatusResponse.getDefaultInstance();
+        private volatile boolean pingsCarryHealth;
+        private volatile boolean hasFailedCall;
     }
 
     private final Replica replica;
     private final Function<String, CompletableFuture<StatusResponse>> statusAt;
-    private final Function<Peer, CompletableFuture<Duration>> raftPings;
+    private final Function<Peer, CompletableFuture<PingReply>> raftPings;
     private final Map<Peer, Observations> members = new ConcurrentHashMap<>();
 
     private final MemberProbe clientPorts;
@@ -45,13 +53,13 @@ final class PeerMonitor {
      * Creates a monitor that has not run yet.
      *
      * @param statusAt requests the status at the address of a client port
-     * @param raftPings returns the newest ping of a member's Raft port, with the round-trip time
+     * @param raftPings returns the newest ping of a member's Raft port
      * @param report writes a text to the log of this node and to the event log of the cluster
      */
     PeerMonitor(
             Replica replica,
             Function<String, CompletableFuture<StatusResponse>> statusAt,
-            Function<Peer, CompletableFuture<Duration>> raftPings,
+            Function<Peer, CompletableFuture<PingReply>> raftPings,
             Consumer<String> report) {
         this.replica = replica;
         this.statusAt = statusAt;
@@ -63,7 +71,7 @@ final class PeerMonitor {
                         this::requestStatus,
                         peer -> "node " + peer.node() + " has not answered at " + peer.clientAddress(),
                         peer -> "node " + peer.node() + " answers again",
-                        this::isIdleAndConnected),
+                        this::statusInterval),
                 this::isLeader,
                 report);
         this.raftPorts = new MemberProbe(
@@ -142,21 +150,40 @@ final class PeerMonitor {
     }
 
     /**
-     * Calls for the status are the main cost of an idle cluster. The check of the log needs them while entries are written, and that of
-     * the Raft port to tell a broken link from a stopped member.
+     * A status call costs much more than a ping. It is needed at once to tell a broken link from a stopped member, and when the client port
+     * is in doubt. Without health in the pings, the check of the log also needs it while entries are written.
      */
-    private boolean isIdleAndConnected(Peer peer) {
-        return observations(peer).status.getAppliedIndex() >= replica.progress().commitIndex()
-                && raftPorts.passing().contains(peer);
+    private int statusInterval(Peer peer) {
+        Observations seen = observations(peer);
+        if (seen.hasFailedCall
+                || !seen.status.getGrey().isEmpty()
+                || !raftPorts.passing().contains(peer)) {
+            return 1;
+        }
+        if (seen.pingsCarryHealth) {
+            return STATUS_INTERVAL;
+        }
+        return seen.status.getAppliedIndex() >= replica.progress().commitIndex() ? OLDER_STATUS_INTERVAL : 1;
+    }
+
+    /** Makes the next run check the client port of the member, because another call to that port has failed. Thread-safe. */
+    void onCallFailed(Peer peer) {
+        observations(peer).hasFailedCall = true;
     }
 
     private CompletableFuture<?> requestStatus(Peer peer) {
-        Observations observations = observations(peer);
-        return statusAt.apply(peer.clientAddress()).thenAccept(status -> observations.status = status);
+        Observations seen = observations(peer);
+        seen.hasFailedCall = false;
+        return statusAt.apply(peer.clientAddress()).thenAccept(status -> seen.status = status);
     }
 
     private CompletableFuture<?> ping(Peer peer) {
-        return raftPings.apply(peer).thenAccept(observations(peer).roundTrips::add);
+        Observations seen = observations(peer);
+        return raftPings.apply(peer).thenAccept(reply -> {
+            seen.roundTrips.add(reply.roundTrip());
+            seen.pingsCarryHealth = reply.health().isPresent();
+            reply.health().ifPresent(health -> seen.status = health);
+        });
     }
 
     private CompletableFuture<?> checkRoundTrips(Peer peer) {

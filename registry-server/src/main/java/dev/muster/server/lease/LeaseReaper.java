@@ -68,6 +68,7 @@ public final class LeaseReaper implements ReplicaListener {
     private final Queue<LeaseRenewals> renewals = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean updateQueued = new AtomicBoolean();
 
+    private final AtomicBoolean asleep = new AtomicBoolean();
     private final Deadlines deadlines = new Deadlines();
     private final List<Runnable> outcomeListeners = new ArrayList<>();
     private long term;
@@ -82,7 +83,7 @@ public final class LeaseReaper implements ReplicaListener {
     private LeaseReaper(Replica replica, EventLoop loop, LongConsumer expired) {
         this.replica = replica;
         this.loop = loop;
-        this.ticks = new OnDemandTimer(loop, TICK, this::tick, () -> term != 0);
+        this.ticks = new OnDemandTimer(loop, TICK, this::tick, this::keepsTicking);
         this.expired = expired;
     }
 
@@ -102,6 +103,9 @@ public final class LeaseReaper implements ReplicaListener {
     /** Updates the deadlines before the next tick if the event ring could otherwise discard unprocessed events. */
     @Override
     public void onApplied(RegistryState state) {
+        if (state.leases().size() > 0) {
+            wake();
+        }
         long unprocessed = state.events().lastSequence() - processedSequence;
         if (unprocessed > state.events().size() / 2
                 && replica.leadership().leads()
@@ -116,6 +120,28 @@ public final class LeaseReaper implements ReplicaListener {
     /** Queues a keep-alive. The reaper applies it before its next decision. Thread-safe. */
     void renew(LeaseRenewals leases) {
         renewals.add(leases);
+        wake();
+    }
+
+    private void wake() {
+        if (asleep.get() && asleep.compareAndSet(true, false)) {
+            loop.execute(() -> {
+                if (ticks.start()) {
+                    lastTick = loop.nanos();
+                }
+            });
+        }
+    }
+
+    /** While a lease exists, the reaper does not sleep until its deadline: only late ticks show how long the process was suspended. */
+    private boolean keepsTicking() {
+        // Set before the look at the state, so that a lease that arrives meanwhile wakes the reaper.
+        asleep.set(term != 0);
+        boolean hasWork = term != 0 && (replica.state().leases().size() > 0 || !renewals.isEmpty());
+        if (hasWork) {
+            asleep.set(false);
+        }
+        return hasWork;
     }
 
     /**

@@ -36,11 +36,18 @@ final class BackgroundTasks implements AutoCloseable {
 
     /** Runs the task repeatedly. Each run starts one interval after the end of the last one. */
     void repeat(long intervalMillis, String name, Task task) {
-        Runnable run = () -> {
-            guard(name, task);
-            idleSince = System.nanoTime();
-        };
-        var unused = periodicThread.scheduleWithFixedDelay(run, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+        var unused = periodicThread.scheduleWithFixedDelay(
+                () -> runTimed(name, task), intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs a task once after the delay, on the thread of the periodic tasks. */
+    void schedule(long delayMillis, String name, Task task) {
+        var unused = periodicThread.schedule(() -> runTimed(name, task), delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private void runTimed(String name, Task task) {
+        guard(name, task);
+        idleSince = System.nanoTime();
     }
 
     /** The time for which the thread of the periodic tasks had nothing to do before the task that calls this. */

@@ -92,7 +92,7 @@ final class ElectionTimeouts {
     }
 
     /**
-     * Called periodically, at intervals that are much shorter than the timeouts.
+     * Called by the {@link CheckTimer}.
      *
      * @param currentTerm the term of this node
      * @param silence how long this node has not heard its leader, or, as the leader, no majority, in nanoseconds

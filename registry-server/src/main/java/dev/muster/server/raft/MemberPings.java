@@ -14,9 +14,19 @@ import java.util.function.Supplier;
  * each member: elections need it, see {@link RaftPortPinger}. Health checks use the results. Thread-safe.
  */
 final class MemberPings implements AutoCloseable {
+    /** While the members answer quickly, only one of this many pings tries a new connection. */
+    private static final int PINGS_PER_CONNECT = 5;
+
+    /** A slower answer may have lost a packet. Then this many pings all connect, because more packets show a loss sooner. */
+    private static final Duration QUICK = Duration.ofMillis(150);
+
+    private static final int CONNECTS_AFTER_DELAY = 20;
+
+    private long runs;
+    private long connectsUntil;
     private final RaftPortPinger ports;
     private final Supplier<List<Peer>> others;
-    private final Map<Peer, CompletableFuture<Duration>> newest = new ConcurrentHashMap<>();
+    private final Map<Peer, CompletableFuture<PingReply>> newest = new ConcurrentHashMap<>();
 
     /** Creates pings that close {@code ports} at the end. */
     MemberPings(RaftPortPinger ports, Supplier<List<Peer>> others) {
@@ -25,21 +35,37 @@ final class MemberPings implements AutoCloseable {
     }
 
     /** Starts a ping of each member, unless the last one is still waiting for its answer. */
-    void run() {
+    synchronized void run() {
         List<Peer> members = others.get();
         newest.keySet().retainAll(members);
+        runs++;
+        if (!newest.values().stream().allMatch(MemberPings::wasQuick)) {
+            connectsUntil = runs + CONNECTS_AFTER_DELAY;
+        }
+        boolean connects = runs < connectsUntil || runs % PINGS_PER_CONNECT == 0;
         for (Peer member : members) {
-            newest.compute(member, (peer, last) -> last == null || last.isDone() ? ping(peer) : last);
+            newest.compute(member, (peer, last) -> {
+                if (last != null && !last.isDone()) {
+                    return last;
+                }
+                return connects ? connectAndPing(peer) : ports.ping(peer.raftAddress());
+            });
         }
     }
 
-    /** The newest ping of this member, see {@link RaftPortPinger#ping}. */
-    CompletableFuture<Duration> newest(Peer member) {
-        return newest.computeIfAbsent(member, this::ping);
+    private static boolean wasQuick(CompletableFuture<PingReply> ping) {
+        return ping.isDone()
+                && !ping.isCompletedExceptionally()
+                && ping.join().roundTrip().compareTo(QUICK) < 0;
     }
 
-    private CompletableFuture<Duration> ping(Peer member) {
-        return ports.ping(member.raftAddress());
+    /** The newest ping of this member, see {@link RaftPortPinger#ping}. */
+    CompletableFuture<PingReply> newest(Peer member) {
+        return newest.computeIfAbsent(member, this::connectAndPing);
+    }
+
+    private CompletableFuture<PingReply> connectAndPing(Peer member) {
+        return ports.connectAndPing(member.raftAddress());
     }
 
     @Override

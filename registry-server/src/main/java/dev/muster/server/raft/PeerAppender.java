@@ -181,8 +181,8 @@ final class PeerAppender extends LogAppenderBase {
     }
 
     /**
-     * Waits for this time. New entries do not shorten it: otherwise the cost of a follower that is down would grow
-     * with the write load.
+     * Waits for this time. New entries and read barriers do not shorten it: otherwise the cost of a follower that is down would grow
+     * with the load.
      */
     private void pause(long nanos) {
         long deadline = System.nanoTime() + nanos;
@@ -332,7 +332,7 @@ final class PeerAppender extends LogAppenderBase {
                 LOG.debug("{}: {}", this, e.toString());
                 unreachable = true;
                 checkJoiningFollower();
-                LockSupport.parkNanos(this, RETRY_NANOS);
+                pause(RETRY_NANOS);
             }
         }
         heartbeatLink.close();

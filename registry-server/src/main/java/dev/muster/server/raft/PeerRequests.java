@@ -91,7 +91,7 @@ final class PeerRequests implements PeerServer.Handler {
                 checkRecipient(request.getServerRequest());
                 yield CompletableFuture.completedFuture(server.startLeaderElection(request));
             }
-            case REFUSAL -> throw new IOException("a refusal is not a request");
+            case REFUSAL, HEALTH -> throw new IOException("a frame of kind " + frame.kind() + " is not a request");
         };
     }
 

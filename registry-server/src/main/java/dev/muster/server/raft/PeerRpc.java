@@ -7,6 +7,7 @@ import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerServer;
 import dev.muster.server.raft.transport.RefusedException;
+import dev.muster.v1.StatusResponse;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -14,6 +15,7 @@ import java.net.SocketTimeoutException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -74,6 +76,10 @@ final class PeerRpc implements RaftServerRpc {
     @Override
     public void start() throws IOException {
         server.start();
+    }
+
+    void answerPingsWith(Supplier<StatusResponse> health) {
+        server.answerPingsWith(() -> health.get().toByteArray());
     }
 
     @Override

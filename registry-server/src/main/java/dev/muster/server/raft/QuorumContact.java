@@ -197,6 +197,10 @@ final class QuorumContact {
         return done;
     }
 
+    synchronized boolean hasWaitingBarriers() {
+        return !waiters.isEmpty();
+    }
+
     /** Asks all members if barriers are waiting: a request may have been lost, or the fastest follower may hang. */
     synchronized void retryRound() {
         if (!waiters.isEmpty()) {

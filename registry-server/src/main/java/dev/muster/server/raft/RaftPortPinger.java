@@ -3,11 +3,13 @@ package dev.muster.server.raft;
 
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
+import dev.muster.v1.StatusResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -15,8 +17,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Pings the Raft ports of other nodes. Each ping opens a new connection, because a firewall may block only new ones, and
- * waits for an answer on the idle connection that {@link PeerConnector} keeps: a TLS handshake each second would take a
+ * Pings the Raft ports of other nodes, on the idle connection that {@link PeerConnector} keeps: a TLS handshake each second would take a
  * considerable part of a small machine. The pings also ensure that an election finds a working connection.
  *
  * <p>Thread-safe; each running ping occupies a thread.
@@ -43,28 +44,43 @@ public final class RaftPortPinger implements AutoCloseable {
         this.connector = connector;
     }
 
-    /** Completes with the round-trip time to the node at host:port. Fails if the node does not answer. */
-    public CompletableFuture<Duration> ping(String address) {
+    /** Completes with the answer of the node at host:port. Fails if the node does not answer. */
+    public CompletableFuture<PingReply> ping(String address) {
+        return start(address, false);
+    }
+
+    /** Like {@link #ping}, but first opens a new connection, because a firewall may block only new ones. */
+    public CompletableFuture<PingReply> connectAndPing(String address) {
+        return start(address, true);
+    }
+
+    private CompletableFuture<PingReply> start(String address, boolean connects) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    long start = System.nanoTime();
                     try {
-                        send(PeerLinkFactory.parseAddress(address));
+                        return send(PeerLinkFactory.parseAddress(address), connects);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e.getMessage(), e);
                     }
-                    return Duration.ofNanos(System.nanoTime() - start);
                 },
                 executor);
     }
 
-    private void send(InetSocketAddress address) throws IOException {
-        try (Socket probe = new Socket()) {
-            probe.connect(new InetSocketAddress(address.getHostString(), address.getPort()), TIMEOUT_MILLIS);
+    private PingReply send(InetSocketAddress address, boolean connects) throws IOException {
+        long start = System.nanoTime();
+        if (connects) {
+            try (Socket probe = new Socket()) {
+                probe.connect(new InetSocketAddress(address.getHostString(), address.getPort()), TIMEOUT_MILLIS);
+            }
         }
+        long connected = System.nanoTime();
         try (PeerLink link = new PeerLink(address, connector, TIMEOUT_MILLIS, TIMEOUT_MILLIS)) {
-            link.ping();
+            Optional<byte[]> health = link.ping();
             link.release();
+            Duration roundTrip = Duration.ofNanos(Math.max(connected - start, System.nanoTime() - connected));
+            return new PingReply(
+                    roundTrip,
+                    health.isPresent() ? Optional.of(StatusResponse.parseFrom(health.get())) : Optional.empty());
         }
     }
 

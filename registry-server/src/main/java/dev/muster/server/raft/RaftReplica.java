@@ -29,13 +29,13 @@ import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.DurableMark;
 import dev.muster.server.storage.StorageException;
 import dev.muster.v1.Result;
+import dev.muster.v1.StatusResponse;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -44,6 +44,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -69,8 +70,7 @@ public final class RaftReplica implements Replica {
     /** The name of the only Raft group, as log entries, snapshots and resume tokens contain it. */
     public static final String GROUP = "registry";
 
-    private static final long CHECK_INTERVAL_MILLIS = 50;
-    private static final long GROUP_CHECK_INTERVAL_MILLIS = 200;
+    private static final long GROUP_CHECK_INTERVAL_MILLIS = 1000;
     private static final long STORAGE_INTERVAL_MILLIS = 1000;
     private static final long PING_INTERVAL_MILLIS = 1000;
 
@@ -106,6 +106,7 @@ public final class RaftReplica implements Replica {
     private final ProgressWaiters indexWaiters;
     private final List<String> repairs;
     private final BackgroundTasks tasks;
+    private final CheckTimer checks;
     private final ReplicaListeners listeners = new ReplicaListeners();
     private final LeadershipTracker leadership;
     private final GroupAdmin admin;
@@ -154,6 +155,11 @@ public final class RaftReplica implements Replica {
         this.revisionWaiters = new ProgressWaiters(() -> ownRevision(state()));
         this.indexWaiters = new ProgressWaiters(() -> located().index());
         this.tasks = new BackgroundTasks(fatal);
+        this.checks = new CheckTimer(
+                options.electionTimeoutMin().dividedBy(2),
+                (delay, task) -> tasks.schedule(delay, "the check of the leadership and the durable mark", task),
+                System::nanoTime,
+                this::check);
         this.leadership = new LeadershipTracker(
                 config, selfId, addresses, tasks, listeners, this::division, this::leadershipDependencies);
         this.quorumContact = new QuorumContact(
@@ -263,7 +269,7 @@ public final class RaftReplica implements Replica {
             });
             metrics.followLag(() -> members.lag(log().getNextIndex() - 1));
             tasks.startThread("muster-leader-probe", "the liveness probe of the leader", leaderProbe::run);
-            tasks.repeat(CHECK_INTERVAL_MILLIS, "the check of the leadership and the durable mark", this::check);
+            checks.start();
             tasks.repeat(STORAGE_INTERVAL_MILLIS, "the sync of the durable mark", durableMark::sync);
             tasks.repeat(STORAGE_INTERVAL_MILLIS, "the snapshot scheduler", snapshotScheduler::takeIfDue);
             String removal = "the cluster has removed node " + node() + "; " + folder.readmissionInstructions();
@@ -373,9 +379,12 @@ public final class RaftReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> confirmLeadership() {
-        return leadership.current().leads()
-                ? quorumContact.barrier()
-                : CompletableFuture.failedFuture(leadership.notLeaderError());
+        if (!leadership.current().leads()) {
+            return CompletableFuture.failedFuture(leadership.notLeaderError());
+        }
+        CompletableFuture<Void> barrier = quorumContact.barrier();
+        checks.checkSoon();
+        return barrier;
     }
 
     @Override
@@ -407,6 +416,7 @@ public final class RaftReplica implements Replica {
         @Override
         public void onIndexApplied(long index) {
             indexWaiters.onProgress(index);
+            checks.checkSoon();
         }
 
         @Override
@@ -476,11 +486,12 @@ public final class RaftReplica implements Replica {
 
     // Periodic work
 
-    /** Runs the frequent checks in one task, so that an idle node wakes up only once per interval. */
-    private void check() throws IOException {
+    /** Returns whether the next check has to follow soon. */
+    private boolean check() throws IOException {
         leadership.detectLostLeader();
-        watchdog.checkLeader();
+        boolean isLeaderInDoubt = watchdog.checkLeader();
         raiseMark();
+        return isLeaderInDoubt || durableMark.index() < log().getLastCommittedIndex();
     }
 
     /**
@@ -516,11 +527,16 @@ public final class RaftReplica implements Replica {
     }
 
     /**
-     * The newest ping of the Raft port of another member. Completes with the round-trip time, or fails if the member does not
+     * The newest ping of the Raft port of another member. Fails if the member does not
      * answer. Each member is pinged once a second.
      */
-    public CompletableFuture<Duration> newestPing(Peer member) {
+    public CompletableFuture<PingReply> newestPing(Peer member) {
         return pings.newest(member);
+    }
+
+    /** Tells the other members this status in the answers to their pings. The supplier must not block. */
+    public void answerPingsWith(Supplier<StatusResponse> health) {
+        ((PeerRpc) server.getServerRpc()).answerPingsWith(health);
     }
 
     /**

@@ -45,8 +45,11 @@ final class ReplicaWatchdog {
         this.fatal = fatal;
     }
 
-    /** Measures how long the leader is silent, and ends the leadership of this node if no majority answers. */
-    void checkLeader() {
+    /**
+     * Measures how long the leader is silent, and ends the leadership of this node if no majority answers. Returns whether the next check
+     * has to follow soon: a heartbeat is overdue, a read barrier waits, or the machine is overloaded.
+     */
+    boolean checkLeader() {
         DivisionInfo info = division.getInfo();
         long silence = silenceNanos(info);
         timeouts.check(info.getCurrentTerm(), silence, tasks.idleNanos());
@@ -57,6 +60,7 @@ final class ReplicaWatchdog {
         if (info.isLeader()) {
             checkQuorum(silence);
         }
+        return silence > timeouts.min().toNanos() / 2 || quorumContact.hasWaitingBarriers() || timeouts.areLonger();
     }
 
     private long silenceNanos(DivisionInfo info) {

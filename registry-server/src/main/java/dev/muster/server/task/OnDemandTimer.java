@@ -20,12 +20,14 @@ public final class OnDemandTimer {
         this.hasWork = hasWork;
     }
 
-    /** Runs the task after each period, until a run ends normally and leaves no work. Has no effect on a running timer. */
-    public void start() {
-        if (!running) {
-            running = true;
-            loop.schedule(period, this::run);
+    /** Runs the task after each period, until a run ends normally and leaves no work. Returns false if the timer runs already. */
+    public boolean start() {
+        if (running) {
+            return false;
         }
+        running = true;
+        loop.schedule(period, this::run);
+        return true;
     }
 
     private void run() {

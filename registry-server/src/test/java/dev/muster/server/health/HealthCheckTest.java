@@ -8,15 +8,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class HealthCheckTest {
+    private static final int INTERVAL = 5;
+
     private boolean answers = true;
     private boolean mayRest = true;
     private int attempts;
-    private final HealthCheck check = new HealthCheck("no answer", this::attempt, () -> mayRest);
+    private final HealthCheck check = new HealthCheck("no answer", this::attempt, () -> mayRest ? INTERVAL : 1);
 
     @Test
     void stableCheckRestsOnlyWhileItMay() {
         assertThat(attemptsIn(HealthCheck.THRESHOLD)).isEqualTo(HealthCheck.THRESHOLD);
-        assertThat(attemptsIn(10 * HealthCheck.REST)).isEqualTo(10);
+        assertThat(attemptsIn(10 * INTERVAL)).isEqualTo(10);
         mayRest = false;
         assertThat(attemptsIn(10)).isEqualTo(10);
     }
@@ -25,7 +27,7 @@ final class HealthCheckTest {
     void restingCheckFindsAFailureAndNeedsRealSuccessesToRecover() {
         attemptsIn(HealthCheck.THRESHOLD + 1);
         answers = false;
-        attemptsIn(HealthCheck.REST + HealthCheck.THRESHOLD);
+        attemptsIn(INTERVAL + HealthCheck.THRESHOLD);
         assertThat(check.isFailing()).isTrue();
 
         answers = true;

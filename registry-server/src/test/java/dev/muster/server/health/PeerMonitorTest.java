@@ -8,6 +8,7 @@ import dev.muster.server.RegistryServices;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
+import dev.muster.server.raft.PingReply;
 import dev.muster.server.raft.RaftPortPinger;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerSecurity;
@@ -31,6 +32,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -112,7 +114,7 @@ final class PeerMonitorTest {
     }
 
     @Test
-    void idleNodeIsAskedRarelyAndIsNoBrokenLinkWhenItStops() {
+    void idleOlderNodeIsAskedRarelyAndIsNoBrokenLinkWhenItStops() {
         AtomicInteger questions = new AtomicInteger();
         var answer = new AtomicReference<>(CompletableFuture.completedFuture(StatusResponse.newBuilder()
                 .setAppliedIndex(leader.progress().commitIndex())
@@ -120,17 +122,55 @@ final class PeerMonitorTest {
         PeerMonitor idle = new PeerMonitor(
                 leader,
                 address -> answer.get().whenComplete((status, failure) -> questions.incrementAndGet()),
-                peer -> answer.get().thenApply(status -> Duration.ZERO),
+                peer -> answer.get().thenApply(status -> new PingReply(Duration.ZERO, Optional.empty())),
                 reports::add);
-        for (int i = 0; i <= HealthCheck.THRESHOLD + 10 * HealthCheck.REST; i++) {
+        for (int i = 0; i <= HealthCheck.THRESHOLD + 10 * PeerMonitor.OLDER_STATUS_INTERVAL; i++) {
             idle.run();
         }
-        assertThat(questions).hasValue(HealthCheck.THRESHOLD + 11);
+        assertThat(questions).hasValue(HealthCheck.THRESHOLD + 10);
 
         answer.set(CompletableFuture.failedFuture(new IOException("refused")));
         for (int i = 0; i < HealthCheck.THRESHOLD + 3; i++) {
             idle.run();
         }
+        assertThat(reports).singleElement().asString().startsWith("HOST_GREY: node n2 has not answered");
+    }
+
+    @Test
+    void healthInPingsReplacesStatusCallsUntilAnotherCallFails() {
+        raftPort.answerPingsWith(() -> StatusResponse.newBuilder()
+                .setNode("n2")
+                .setReady(true)
+                .setDiskMillis(7)
+                .setHeapBytes(1234)
+                .setAppliedIndex(leader.progress().commitIndex())
+                .build()
+                .toByteArray());
+        AtomicInteger questions = new AtomicInteger();
+        var answer = new AtomicReference<>(CompletableFuture.completedFuture(StatusResponse.getDefaultInstance()));
+        PeerMonitor quiet = new PeerMonitor(
+                leader,
+                address -> answer.get().whenComplete((status, failure) -> questions.incrementAndGet()),
+                peer -> CompletableFuture.completedFuture(
+                        raftPorts.ping(peer.raftAddress()).join()),
+                reports::add);
+
+        for (int i = 0; i < HealthCheck.THRESHOLD + PeerMonitor.STATUS_INTERVAL; i++) {
+            write(leader);
+            quiet.run();
+        }
+
+        assertThat(questions).hasValue(HealthCheck.THRESHOLD + 1);
+        assertThat(quiet.diskMillis()).containsEntry("n2", 7);
+        assertThat(quiet.heapBytes()).containsExactly(1234L);
+        assertThat(reports).isEmpty();
+
+        answer.set(CompletableFuture.failedFuture(new IOException("refused")));
+        quiet.onCallFailed(leader.members().get(1));
+        for (int i = 0; i <= HealthCheck.THRESHOLD; i++) {
+            quiet.run();
+        }
+
         assertThat(reports).singleElement().asString().startsWith("HOST_GREY: node n2 has not answered");
     }
 

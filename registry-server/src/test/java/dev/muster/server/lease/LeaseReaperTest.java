@@ -60,6 +60,21 @@ final class LeaseReaperTest {
     }
 
     @Test
+    void theReaperSleepsWithoutLeasesAndTakesItsSleepForNoSuspension() {
+        loop.advance(Duration.ofMinutes(1));
+        assertThat(loop.waitingTasks()).isZero();
+
+        long lease = Replicas.granted(replica, TTL);
+        reaper.update(replica.state());
+        loop.advance(ALMOST_TTL);
+        assertThat(exists(lease)).isTrue();
+        loop.advance(TICKS.multipliedBy(2));
+
+        assertThat(exists(lease)).isFalse();
+        assertThat(loop.waitingTasks()).isZero();
+    }
+
+    @Test
     void aPairThatNobodyClosesIsInterruptedOnceWhenTheGraceAfterItsSessionIsOver() {
         Duration grace = Duration.ofMillis(real.state().settings().getPairGraceMillis());
         long session = Replicas.opened(replica, TTL);

@@ -10,6 +10,7 @@ import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.raft.transport.PeerServer;
 import dev.muster.server.storage.DataFolder;
+import dev.muster.v1.StatusResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,7 +48,11 @@ final class RaftPortPingerTest {
                                     new LogDivergence(data, (cause, message, why) -> {})))) {
                 server.start();
                 address = "127.0.0.1:" + server.address().getPort();
-                assertThat(ports.ping(address).join()).isPositive();
+                assertThat(ports.connectAndPing(address).join().health()).isEmpty();
+                StatusResponse health =
+                        StatusResponse.newBuilder().setDiskMillis(3).build();
+                server.answerPingsWith(health::toByteArray);
+                assertThat(ports.ping(address).join().health()).contains(health);
             }
             // A ping that is sent before the pinger has noticed the end of its connection fails in another way.
             await().untilAsserted(() ->

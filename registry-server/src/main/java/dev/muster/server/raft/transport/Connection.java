@@ -128,9 +128,12 @@ final class Connection implements Closeable {
     }
 
     void refuse(String why) throws IOException {
-        ByteString text = ByteString.copyFromUtf8(why);
-        byte[] frame = frame(Kind.REFUSAL, text.size());
-        text.copyTo(frame, HEADER_BYTES);
+        write(new Frame(Kind.REFUSAL, ByteString.copyFromUtf8(why)));
+    }
+
+    void write(Frame content) throws IOException {
+        byte[] frame = frame(content.kind(), content.bytes().size());
+        content.bytes().copyTo(frame, HEADER_BYTES);
         write(frame);
     }
 

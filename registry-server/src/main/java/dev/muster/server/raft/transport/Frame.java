@@ -8,11 +8,14 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
 /**
- * A received message that is not parsed yet. Immutable.
+ * A serialized message. Immutable.
  *
  * @param bytes the serialized message; a text in UTF-8 if the kind is {@link Kind#REFUSAL}
  */
 public record Frame(Kind kind, ByteString bytes) {
+
+    /** A ping that asks for the health of the node. */
+    static final Frame HEALTH_PING = new Frame(Kind.REFUSAL, ByteString.copyFromUtf8("health"));
     /**
      * Parses the message. Its byte strings share the memory of the frame.
      *

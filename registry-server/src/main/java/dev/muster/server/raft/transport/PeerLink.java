@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
@@ -73,15 +74,17 @@ public final class PeerLink implements Closeable {
         throw new IOException("a reply of kind " + reply.kind() + " to a request of kind " + kind);
     }
 
-    /** Waits until the peer answers a ping. Every release answers it. */
-    public void ping() throws IOException {
+    /** Waits until the peer answers a ping. Every release answers it. Returns the health of the peer if the answer has it. */
+    public Optional<byte[]> ping() throws IOException {
         Connection current = connected();
         try {
             current.socket().setSoTimeout(replyMillis.getAsInt());
-            current.refuse("ping");
-            if (current.read() == null) {
+            current.write(Frame.HEALTH_PING);
+            Frame reply = current.read();
+            if (reply == null) {
                 throw new EOFException("the peer at " + address + " ended the connection");
             }
+            return reply.kind() == Kind.HEALTH ? Optional.of(reply.bytes().toByteArray()) : Optional.empty();
         } catch (IOException | RuntimeException e) {
             hangUp();
             throw e;

@@ -14,6 +14,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,10 +46,11 @@ public final class PeerServer implements Closeable {
     private final PeerSecurity security;
     private final Handler handler;
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
-    /** Reuses threads, because each other node tries a new connection every second. */
+    /** Reuses threads, because each other node regularly tries a new connection. */
     private final ExecutorService readers = Executors.newCachedThreadPool(task -> thread("muster-peer", task));
 
     private volatile @Nullable ServerSocket socket;
+    private volatile @Nullable Supplier<byte[]> health;
     private volatile boolean closed;
 
     /** Creates a server; {@link #start} starts it. */
@@ -73,6 +76,11 @@ public final class PeerServer implements Closeable {
         }
         socket = bound;
         thread("muster-peers", () -> accept(bound)).start();
+    }
+
+    /** Adds the health of this node to the answers to pings from now on. The supplier must not block. */
+    public void answerPingsWith(Supplier<byte[]> currentHealth) {
+        health = currentHealth;
     }
 
     /** Returns the address at which this server listens. */
@@ -125,7 +133,12 @@ public final class PeerServer implements Closeable {
         }
     }
 
-    private void answer(Connection connection, Frame request) {
+    private void answer(Connection connection, Frame request) throws IOException {
+        Supplier<byte[]> current = health;
+        if (current != null && request.kind() == Kind.REFUSAL && request.equals(Frame.HEALTH_PING)) {
+            connection.write(new Frame(Kind.HEALTH, ByteString.copyFrom(current.get())));
+            return;
+        }
         CompletableFuture<? extends MessageLite> reply;
         try {
             reply = handler.handle(request);
