@@ -17,6 +17,7 @@
     <metrics.version>4.2.30</metrics.version>
     <jmh.version>1.37</jmh.version>
     <curator.version>5.7.1</curator.version>
+    <jetcd.version>0.8.6</jetcd.version>
     <snappy.version>1.1.10.7</snappy.version>
   </properties>
 
@@ -126,6 +127,18 @@
       <exclusions>
         <exclusion>
           <groupId>org.apache.zookeeper</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>${jetcd.version}</version>
+      <exclusions>
+        <!-- Curator brings another version, and jetcd reads no JSON. -->
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>

@@ -3,6 +3,7 @@ package dev.muster.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.bench.etcd.EtcdCluster;
 import dev.muster.bench.muster.MusterCluster;
 import dev.muster.bench.report.Comparison;
 import dev.muster.bench.workload.FleetRows;
@@ -37,7 +38,7 @@ final class OptionsTest {
     @Test
     void quickRunHasFewWorksUnlessSomeAreNamed() {
         assertThat(workloads("--quick")).hasSize(3);
-        assertThat(workloads("--quick", "--only", "gap at kill")).containsExactly("gap at kill -9 of the leader");
+        assertThat(workloads("--quick", "--only", "gap at kill")).containsExactly("command that prints a service");
     }
 
     @ParameterizedTest
@@ -52,13 +53,13 @@ final class OptionsTest {
 
     @Test
     void partOfTheFleetRunsOnlyOnTheSystemsThatItNeeds() {
-        Options options = Options.parse(new String[] {"--fleet", "--only", "gap at"}, Path.of("."));
+        Options options = Options.parse(new String[] {"--fleet", "--only", "command that"}, Path.of("."));
 
         assertThat(options.suites().stream().filter(options::wants))
                 .singleElement()
                 .satisfies(suite -> {
-                    assertThat(suite.workloads()).containsExactly("gap at kill -9 of the leader");
-                    assertThat(suite.kinds()).containsExactly(MusterCluster.KIND);
+                    assertThat(suite.workloads()).containsExactly("command that prints a service");
+                    assertThat(suite.kinds()).containsExactly(MusterCluster.KIND, EtcdCluster.KIND);
                 });
     }
 

@@ -129,6 +129,13 @@ public final class EtcdCluster implements Cluster {
     }
 
     @Override
+    public Clients.Factory fleet() {
+        return new JetcdClients.Factory(Ports.nodes().stream()
+                .map(node -> "http://127.0.0.1:" + port(node))
+                .toList());
+    }
+
+    @Override
     public RetryingWriter writer() {
         return new EtcdWriter(Ports.nodes().stream().map(EtcdCluster::port).toList());
     }

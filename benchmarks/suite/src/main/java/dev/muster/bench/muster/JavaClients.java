@@ -42,9 +42,6 @@ import org.jspecify.annotations.Nullable;
  * a renewal, and its view is known to be as new as the call.
  */
 public final class JavaClients implements Clients {
-    /** The default ttl of a session. */
-    public static final Duration TTL = Duration.ofSeconds(10);
-
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -59,7 +56,7 @@ public final class JavaClients implements Clients {
     private final AtomicInteger failedStreams = new AtomicInteger();
 
     /** Creates clients that know all these nodes. */
-    record Factory(List<String> addresses, Habit habit) implements Clients.Factory {
+    record Factory(List<String> addresses, Habit habit, List<String> jars) implements Clients.Factory {
         @Override
         public Clients create(int first, int count) {
             return new JavaClients(addresses, habit, first, count);
@@ -79,7 +76,7 @@ public final class JavaClients implements Clients {
                 addresses,
                 "benchmark",
                 "default",
-                TTL,
+                JAVA_TTL,
                 REQUEST_TIMEOUT,
                 Optional.empty(),
                 true,

@@ -31,6 +31,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,9 +40,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of Muster nodes, started by the launcher with the preset {@code local}. */
+/** A cluster of Muster nodes, started by the launcher with its default timeouts. */
 public final class MusterCluster implements Cluster {
     private static final int MAX_NODES = 5;
 
@@ -56,7 +58,7 @@ public final class MusterCluster implements Cluster {
     /** Five nodes. */
     public static final Kind FIVE_NODES = new MusterKind("Muster, 5 nodes", "muster.launcher", MAX_NODES, List.of());
 
-    /** Three nodes of the previous release. The load comes from the client of the current release. */
+    /** Three nodes of the previous release. Only {@link #javaClients} are of that release, too. */
     public static final Kind PREVIOUS = new MusterKind("previous release", "previous.launcher", Ports.NODES, List.of());
 
     private static final int BASE = FreePorts.forNodes(MAX_NODES);
@@ -108,13 +110,17 @@ public final class MusterCluster implements Cluster {
                     "--node=" + name,
                     "--data=" + folder.resolve(name),
                     "--listen=" + address(node),
-                    "--peers=" + peers,
-                    "--preset=local"));
+                    "--peers=" + peers));
             command.addAll(settings);
             nodes.add(Node.start(
                     Node.Machine.JVM, name, folder.resolve(name + ".log"), Map.of("MUSTER_HEAP", Node.HEAP), command));
             admin.add(channel(Ports.of(BASE, node)));
         }
+    }
+
+    /** The launcher of a kind of Muster. */
+    public static String launcherOf(Kind kind) {
+        return System.getProperty(((MusterKind) kind).launcher());
     }
 
     private static String address(int node) {
@@ -181,8 +187,20 @@ public final class MusterCluster implements Cluster {
     }
 
     /** Returns a factory of Java clients that know all nodes. */
-    public Clients.Factory javaClients(Clients.Habit habit) {
-        return new JavaClients.Factory(addresses(), habit);
+    public Clients.Factory javaClients(Clients.Habit habit) throws IOException {
+        try (Stream<Path> jars = Files.list(Path.of(launcher).resolveSibling("../lib"))) {
+            return new JavaClients.Factory(
+                    addresses(),
+                    habit,
+                    jars.map(Path::toString)
+                            .filter(jar -> jar.contains("/lib/registry-client-"))
+                            .toList());
+        }
+    }
+
+    @Override
+    public Clients.Factory fleet() throws IOException {
+        return javaClients(Clients.Habit.WATCHING);
     }
 
     /** Whether the node accepts connections of clients, ready or not. */
@@ -195,6 +213,7 @@ public final class MusterCluster implements Cluster {
     }
 
     /** Counts the expiries of sessions in the event log, which outlasts restarts. Includes those that the expiry budget has held back. */
+    @Override
     public long expiredSessions() {
         try (MusterClient reader = client()) {
             return reader.events()

@@ -37,6 +37,8 @@ public enum Figure {
     LISTENING_SECONDS("listening s", Better.LOWER),
     /** The whole CPU time of the servers. */
     SERVER_SECONDS("srv s", Better.LOWER),
+    /** The CPU time of a server for one TLS handshake. */
+    HANDSHAKE_MILLIS("handshake ms", Better.LOWER),
     /** The whole CPU time of the clients. */
     CLIENT_SECONDS("cli s", Better.LOWER),
     /** CPU time per minute of the node that has used the most. */

@@ -2,6 +2,7 @@
 package dev.muster.bench.system;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Many clients, each with connections, a session or lease, and an instance of its own. They share a few threads. Thread-safe. */
@@ -11,6 +12,9 @@ public interface Clients extends AutoCloseable {
 
     /** How often a client renews its lease: a third of the longest session of ZooKeeper. */
     Duration RENEWAL_INTERVAL = Duration.ofSeconds(30);
+
+    /** The ttl of the Java clients of all systems: the default of Muster. */
+    Duration JAVA_TTL = Duration.ofSeconds(10);
 
     /** The service of the client with this number. */
     static String service(int number) {
@@ -34,6 +38,11 @@ public interface Clients extends AutoCloseable {
         default int connectionsEach() {
             return 1;
         }
+
+        /** Jars that replace those of the benchmark in the process of the clients. */
+        default List<String> jars() {
+            return List.of();
+        }
     }
 
     /**
@@ -50,6 +59,11 @@ public interface Clients extends AutoCloseable {
 
     /** The number of failed attempts to connect that did not fail a write, because the clients repeated them. */
     default int repeatedAttempts() {
+        return 0;
+    }
+
+    /** How often a server has told one of the clients that its lease has ended. */
+    default int lostLeases() {
         return 0;
     }
 

@@ -80,6 +80,19 @@ public interface Cluster extends AutoCloseable {
     /** Returns a factory of clients that speak the protocol directly, each to one node, and to all nodes in turn. */
     Clients.Factory clients(Clients.Habit habit) throws Exception;
 
+    /**
+     * Returns a factory of the usual Java clients of the system, which know all nodes. The first write of each one registers an instance and
+     * watches its service. Each later one only waits until the client has a new acknowledged renewal and a current view.
+     */
+    default Clients.Factory fleet() throws Exception {
+        throw new UnsupportedOperationException("the benchmark has no Java client of this system");
+    }
+
+    /** The expired sessions, if the servers record them. Otherwise the clients count, see {@link Clients#lostLeases}. */
+    default long expiredSessions() {
+        return 0;
+    }
+
     /** Creates a client that continues after the failure of a node. */
     RetryingWriter writer() throws Exception;
 

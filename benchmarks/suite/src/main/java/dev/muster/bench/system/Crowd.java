@@ -3,6 +3,7 @@ package dev.muster.bench.system;
 
 import com.google.gson.Gson;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -14,6 +15,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** More {@link Clients} than one process may have connections for, distributed over several processes. Not thread-safe. */
 public final class Crowd implements AutoCloseable {
@@ -72,7 +75,8 @@ public final class Crowd implements AutoCloseable {
                         "-XX:TieredStopAtLevel=1",
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
-                        System.getProperty("java.class.path"),
+                        Stream.concat(factory.jars().stream(), Stream.of(System.getProperty("java.class.path")))
+                                .collect(Collectors.joining(File.pathSeparator)),
                         CrowdMember.class.getName(),
                         Integer.toString(listener.getLocalPort()),
                         factory.getClass().getName(),
@@ -102,7 +106,17 @@ public final class Crowd implements AutoCloseable {
 
     /** Waits until each client has an acknowledged write. Returns the number of failed attempts. */
     public int awaitWrites() throws IOException {
-        int failures = 0;
+        return sumOfAnswers();
+    }
+
+    /** See {@link Clients#lostLeases}. */
+    public int lostLeases() throws IOException {
+        order(CrowdMember.Order.COUNT_LOST);
+        return sumOfAnswers();
+    }
+
+    private int sumOfAnswers() throws IOException {
+        int sum = 0;
         for (int i = 0; i < connections.size(); i++) {
             // A process sends nothing after this line, so the buffer takes nothing away.
             String line = new BufferedReader(
@@ -113,9 +127,9 @@ public final class Crowd implements AutoCloseable {
                 throw new IOException(
                         process.name() + " has ended: " + Files.readString(folder.resolve(process.name() + ".log")));
             }
-            failures += Integer.parseInt(line);
+            sum += Integer.parseInt(line);
         }
-        return failures;
+        return sum;
     }
 
     /** Ends the processes. Their clients do not deregister. */

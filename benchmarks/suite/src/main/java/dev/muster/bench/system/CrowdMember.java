@@ -13,13 +13,14 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A process of a {@link Crowd}. It reads one {@link Order} from each line of a connection, and answers with the number of failed
- * attempts. It ends with the connection.
+ * attempts or lost leases. It ends with the connection.
  */
 public final class CrowdMember {
-    /** The kinds of {@link Wave}. */
+    /** The kinds of {@link Wave}, and the question for {@link Clients#lostLeases}. */
     enum Order {
         GRADUAL,
-        SUDDEN
+        SUDDEN,
+        COUNT_LOST
     }
 
     private CrowdMember() {}
@@ -54,11 +55,12 @@ public final class CrowdMember {
         BufferedReader orders =
                 new BufferedReader(new InputStreamReader(crowd.getInputStream(), StandardCharsets.US_ASCII));
         for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-            int failures = switch (Order.valueOf(line)) {
+            int answer = switch (Order.valueOf(line)) {
                 case GRADUAL -> Wave.gradual(clients, count);
                 case SUDDEN -> Wave.sudden(clients, count);
+                case COUNT_LOST -> clients.lostLeases();
             };
-            crowd.getOutputStream().write((failures + "\n").getBytes(StandardCharsets.US_ASCII));
+            crowd.getOutputStream().write((answer + "\n").getBytes(StandardCharsets.US_ASCII));
         }
     }
 }

@@ -12,6 +12,7 @@ import dev.muster.bench.system.Ports;
 import dev.muster.bench.zookeeper.ZooKeeperCluster;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -90,9 +91,20 @@ final class ConnectedSuite implements Suite {
     }
 
     private Figures restart(Cluster cluster, Crowd crowd) throws Exception {
-        return ReturnSuite.restart(cluster, count, () -> CpuUsage.start(cluster, crowd), () -> {
+        long changesBefore = leaderChanges(cluster);
+        Figures figures = ReturnSuite.restart(cluster, count, () -> CpuUsage.start(cluster, crowd), () -> {
             crowd.startWrites();
             return crowd.awaitWrites();
         });
+        return cluster instanceof MusterCluster
+                ? figures.and(Figure.LEADER_CHANGES, (double) (changesBefore + leaderChanges(cluster)))
+                : figures;
+    }
+
+    /** Since the start of the nodes. */
+    private static long leaderChanges(Cluster cluster) throws IOException, InterruptedException {
+        return cluster instanceof MusterCluster muster
+                ? Collections.max(muster.metric("muster_raft_leader_changes_total"))
+                : 0;
     }
 }

@@ -49,25 +49,30 @@ final class CpuUsage {
         }
     }
 
-    private CpuUsage(List<Reading> clients, Cluster cluster) {
+    private CpuUsage(List<Reading> clients, List<Node> servers) {
         this.clients = clients;
-        this.servers = cluster.nodes().stream().map(Reading::of).toList();
+        this.servers = servers.stream().map(Reading::of).toList();
         this.startNanos = System.nanoTime();
     }
 
     /** Starts to measure clients that run in this process. */
     static CpuUsage start(Cluster cluster) {
-        return new CpuUsage(List.of(Reading.ofThisProcess()), cluster);
+        return new CpuUsage(List.of(Reading.ofThisProcess()), cluster.nodes());
+    }
+
+    /** The same for a single server. */
+    static CpuUsage start(Node server) {
+        return new CpuUsage(List.of(Reading.ofThisProcess()), List.of(server));
     }
 
     /** Starts to measure clients that run in other processes. */
     static CpuUsage start(Cluster cluster, Crowd crowd) {
-        return new CpuUsage(crowd.processes().stream().map(Reading::of).toList(), cluster);
+        return new CpuUsage(crowd.processes().stream().map(Reading::of).toList(), cluster.nodes());
     }
 
     /** Starts to measure one client that is a process of its own. */
     static CpuUsage start(Cluster cluster, Node client) {
-        return new CpuUsage(List.of(Reading.of(client)), cluster);
+        return new CpuUsage(List.of(Reading.of(client)), cluster.nodes());
     }
 
     /** Adds the CPU time of servers and clients for 100,000 operations, and the profile. */

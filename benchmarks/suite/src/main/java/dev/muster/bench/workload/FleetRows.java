@@ -20,6 +20,7 @@ public final class FleetRows {
     static final String STEADY = "steady load, 100 changes/s";
     static final String MANY_CLIENTS = "register, 64 clients";
     static final String MANY_IN_FLIGHT = "register, 1024 in flight";
+    static final String MANY_LOOKUPS = "lookup of one, 1024 in flight";
     static final String FAILOVER = "gap at kill -9 of the leader";
     static final List<String> HAND_OVERS =
             List.of("hand-over of a lock, 2 contenders", "hand-over of a lock, 64 contenders");
@@ -63,7 +64,10 @@ public final class FleetRows {
                 new Comparison(COMMAND, Figure.P50_MILLIS, ETCD),
                 new Comparison(MANY_IN_FLIGHT, Figure.OPERATIONS_PER_SECOND, PREVIOUS),
                 new Comparison(MANY_IN_FLIGHT, Figure.OPERATIONS_PER_SECOND, ETCD),
+                new Comparison(MANY_LOOKUPS, Figure.OPERATIONS_PER_SECOND, PEERS),
+                new Comparison(FAILOVER, Figure.GAP_MILLIS, PEERS),
                 new Comparison(FAILOVER, Figure.GAP_MILLIS, PREVIOUS),
+                new Comparison(events(scale), Figure.EVENTS_PER_SECOND, PEERS),
                 new Comparison(events(scale), Figure.EVENTS_PER_SECOND, PREVIOUS)));
         for (String delay : DELAYS) {
             all.add(new Comparison(delay, Figure.P50_MILLIS, PREVIOUS));

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bench.workload;
 
+import dev.muster.bench.etcd.EtcdCluster;
 import dev.muster.bench.muster.MusterCluster;
 import dev.muster.bench.report.Figure;
 import dev.muster.bench.report.Figures;
-import dev.muster.bench.system.Clients;
 import dev.muster.bench.system.Cluster;
 import dev.muster.bench.system.Crowd;
 import dev.muster.bench.system.Node;
 import dev.muster.bench.system.Ports;
+import dev.muster.bench.zookeeper.ZooKeeperCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +19,8 @@ import java.util.concurrent.TimeUnit;
  * has a new acknowledged renewal and a current view. An undisturbed client needs up to a third of its ttl for that.
  */
 final class NodeLossSuite implements Suite {
-    /** By then, a client has closed the connections that it does not use, and a lease without renewals has ended. */
-    private static final Duration SETTLING = Duration.ofSeconds(35);
+    /** By then, a lease without renewals has ended. */
+    private static final Duration SETTLING = Duration.ofSeconds(12);
 
     private final int count;
 
@@ -42,7 +43,7 @@ final class NodeLossSuite implements Suite {
 
     @Override
     public List<Cluster.Kind> kinds() {
-        return List.of(MusterCluster.KIND);
+        return List.of(MusterCluster.KIND, EtcdCluster.KIND, ZooKeeperCluster.KIND);
     }
 
     @Override
@@ -62,8 +63,8 @@ final class NodeLossSuite implements Suite {
 
     @Override
     public void run(Trial trial) throws Exception {
-        try (MusterCluster cluster = (MusterCluster) trial.start();
-                Crowd crowd = Crowd.join(cluster.javaClients(Clients.Habit.WATCHING), count, trial.folder())) {
+        try (Cluster cluster = trial.start();
+                Crowd crowd = Crowd.join(cluster.fleet(), count, trial.folder())) {
             TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos());
             if (trial.wants(killed())) {
                 trial.report(killed(), lose(cluster, crowd, List.of(cluster.leader()), Node::kill));
@@ -82,20 +83,24 @@ final class NodeLossSuite implements Suite {
     }
 
     /** Ends and starts one node after the other. The times are sums, and leave out the starts. */
-    private Figures lose(MusterCluster cluster, Crowd crowd, List<Integer> nodes, Loss loss) throws Exception {
-        long expiredBefore = cluster.expiredSessions();
+    private Figures lose(Cluster cluster, Crowd crowd, List<Integer> nodes, Loss loss) throws Exception {
+        long expiredBefore = cluster.expiredSessions() + crowd.lostLeases();
         double seconds = 0;
         double serverSeconds = 0;
         int failures = 0;
+        StringBuilder profiles = new StringBuilder();
         for (int number : nodes) {
             Node node = cluster.nodes().get(number);
             double usedBefore = cpuSecondsWithout(cluster, node);
+            CpuUsage usage = CpuUsage.start(cluster, crowd);
             long start = System.nanoTime();
             loss.end(node);
             crowd.startWrites();
             failures += crowd.awaitWrites();
             seconds += (System.nanoTime() - start) / 1e9;
             serverSeconds += cpuSecondsWithout(cluster, node) - usedBefore;
+            profiles.append(
+                    usage.profile(Figures.of(Figure.SECONDS, seconds), count).profile());
             node.restart();
             var unused = Cluster.awaitReady(cluster);
         }
@@ -109,8 +114,9 @@ final class NodeLossSuite implements Suite {
                 .and(Figure.SERVER_SECONDS, serverSeconds)
                 .and(Figure.SERVER_CPU_PER_MINUTE, afterwards.serversPerMinute())
                 .and(Figure.CONNECTIONS, sockets / count)
-                .and(Figure.ENDED_LEASES, (double) (cluster.expiredSessions() - expiredBefore))
-                .and(Figure.FAILURES, failures);
+                .and(Figure.ENDED_LEASES, (double) (cluster.expiredSessions() + crowd.lostLeases() - expiredBefore))
+                .and(Figure.FAILURES, failures)
+                .profile(profiles.toString());
     }
 
     private static double cpuSecondsWithout(Cluster cluster, Node lost) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bench.workload;
 
-import dev.muster.bench.muster.JavaClients;
 import dev.muster.bench.muster.MusterCluster;
 import dev.muster.bench.report.Figure;
 import dev.muster.bench.report.Figures;
@@ -17,22 +16,37 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * Checks that Java clients with the default ttl survive a restart of all nodes on a busy machine: no lease ends, and the first
+ * Checks that Java clients with the default ttl survive a restart of all nodes: no lease ends, and the first
  * leader stays. Measures the time from the start of the nodes until each client has an acknowledged write.
  */
 final class StormSuite implements Suite {
     /** A lease that was last renewed during the storm has ended by then. */
-    private static final Duration AFTERMATH = JavaClients.TTL.multipliedBy(3).dividedBy(2);
+    private static final Duration AFTERMATH = Clients.JAVA_TTL.multipliedBy(3).dividedBy(2);
 
     private final int count;
+    private final boolean besideBusyLoop;
 
-    StormSuite(int count) {
+    private StormSuite(int count, boolean besideBusyLoop) {
         this.count = count;
+        this.besideBusyLoop = besideBusyLoop;
+    }
+
+    /** Clients that write, on a machine with other work. */
+    static Suite besideBusyLoop(int count) {
+        return new StormSuite(count, true);
+    }
+
+    /** Clients with a registration and a view, which have returned when they have a renewal and a current view. */
+    static Suite withViews(int count) {
+        return new StormSuite(count, false);
     }
 
     @Override
     public List<String> workloads() {
-        return List.of("storm of " + count + " Java clients beside a busy loop");
+        return List.of(
+                besideBusyLoop
+                        ? "storm of " + count + " Java clients beside a busy loop"
+                        : "return of " + count + " Java clients with views");
     }
 
     @Override
@@ -58,7 +72,10 @@ final class StormSuite implements Suite {
     @Override
     public void run(Trial trial) throws Exception {
         try (MusterCluster cluster = (MusterCluster) trial.start();
-                Crowd crowd = Crowd.join(cluster.javaClients(Clients.Habit.WRITING), count, trial.folder())) {
+                Crowd crowd = Crowd.join(
+                        besideBusyLoop ? cluster.javaClients(Clients.Habit.WRITING) : cluster.fleet(),
+                        count,
+                        trial.folder())) {
             // Clients have processors of their own in a fleet. Here, their attempts at closed ports would starve the
             // starting nodes.
             for (Node process : crowd.processes()) {
@@ -67,7 +84,9 @@ final class StormSuite implements Suite {
             cluster.kill();
             Thread busyLoop = new Thread(StormSuite::spin, "busy loop");
             busyLoop.setDaemon(true);
-            busyLoop.start();
+            if (besideBusyLoop) {
+                busyLoop.start();
+            }
             try {
                 storm(trial, cluster, crowd);
             } finally {
@@ -106,7 +125,7 @@ final class StormSuite implements Suite {
                 figures.and(Figure.ENDED_LEASES, (double) ended)
                         .and(Figure.LEADER_CHANGES, (double) changes)
                         .and(Figure.FAILURES, failures));
-        if (ended != 0 || changes != 0) {
+        if (trial.kind().equals(MusterCluster.KIND) && (ended != 0 || changes != 0)) {
             throw new IllegalStateException(ended + " leases ended and the leader changed " + changes
                     + " times (expected: 0 and 0); the logs of the nodes are in " + trial.folder()
                     + " until the next step");

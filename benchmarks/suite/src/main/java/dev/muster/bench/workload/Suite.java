@@ -17,10 +17,15 @@ public interface Suite {
                         LoadSuite.all(),
                         List.of(
                                 new StartSuite(),
+                                new RestartSuite(),
+                                new CatchUpSuite(10 * scale.services()),
+                                new HandshakeSuite(),
+                                new TlsLoadSuite(),
                                 new ReturnSuite(scale.clients().returning())),
                         List.of(
                                 new NodeLossSuite(scale.clients().returning()),
-                                new StormSuite(scale.clients().storming()),
+                                StormSuite.withViews(scale.clients().returning()),
+                                StormSuite.besideBusyLoop(scale.clients().storming()),
                                 new ConnectedSuite(scale.clients().connected())),
                         DisconnectSuite.all(scale),
                         List.of(FailoverSuite.kills(), FailoverSuite.pauses()),

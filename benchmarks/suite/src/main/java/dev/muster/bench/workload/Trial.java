@@ -40,9 +40,13 @@ public record Trial(
 
     /** Starts a new cluster. The previous one must be closed. */
     Cluster start() throws Exception {
+        return kind.start(emptyFolder());
+    }
+
+    /** Deletes the files of the previous cluster. */
+    Path emptyFolder() throws IOException {
         delete(folder);
-        Files.createDirectories(folder);
-        return kind.start(folder);
+        return Files.createDirectories(folder);
     }
 
     private static void delete(Path folder) throws IOException {

@@ -155,6 +155,11 @@ public final class ZooKeeperCluster implements Cluster {
     }
 
     @Override
+    public Clients.Factory fleet() {
+        return new ZooKeeperJavaClients.Factory(Ports.joined(node -> "127.0.0.1:" + port(node)));
+    }
+
+    @Override
     public RetryingWriter writer() throws Exception {
         return new ZooKeeperWriter(
                 connect(Ports.nodes().stream().map(ZooKeeperCluster::port).toList()));
