@@ -35,28 +35,30 @@
     <module>cluster-tests</module>
     <module>.ci/gate</module>
 
-    <!-- Further parts of nodes and hosts. -->
+    <!-- Libraries below client and server. -->
+    <module>common/registry-bridges</module>
+    <module>common/registry-config</module>
+    <module>common/registry-files</module>
+    <module>common/registry-tls</module>
+    <module>common/test-support</module>
+
+    <!-- Programs above the client, and their parts. -->
     <module>modules/registry-backup</module>
-    <module>modules/registry-bridges</module>
     <module>modules/registry-cli</module>
-    <module>modules/registry-config</module>
-    <module>modules/registry-files</module>
     <module>modules/registry-keeper</module>
     <module>modules/registry-sync</module>
-    <module>modules/registry-tls</module>
-    <module>modules/test-support</module>
 
     <!-- What other programs depend on. -->
-    <module>integrations/muster-bom</module>
     <module>integrations/muster-client</module>
     <module>integrations/muster-grpc</module>
-    <module>integrations/muster-grpc-resolver</module>
     <module>integrations/muster-shedlock</module>
     <module>integrations/muster-spring-boot-starter</module>
-    <module>integrations/muster-spring-cloud-starter</module>
     <module>integrations/muster-spring-integration</module>
     <module>integrations/muster-testing</module>
-    <module>integrations/registry-client</module>
+    <module>integrations/poms/client-with-grpc</module>
+    <module>integrations/poms/muster-bom</module>
+    <module>integrations/poms/muster-grpc-resolver</module>
+    <module>integrations/poms/muster-spring-cloud-starter</module>
     <module>integrations/tests/platforms</module>
   </modules>
 

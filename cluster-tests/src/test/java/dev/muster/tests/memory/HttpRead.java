@@ -29,7 +29,7 @@ record HttpRead(String path, String accept) implements Read {
     private static final String JSON = "application/json";
     private static final String EVENTS = "text/event-stream";
     private static final int TIMEOUT_MILLIS = 120_000;
-    private static final Path BRIDGES = Path.of("../modules/registry-bridges/src/main/java/dev/muster/bridge");
+    private static final Path BRIDGES = Path.of("../common/registry-bridges/src/main/java/dev/muster/bridge");
 
     /** Takes the reads of the API from its description, and those of the bridges from the code that selects them. */
     static List<Read> all(TestNode node, String service, String id, String keyspace) throws IOException {

@@ -6,7 +6,7 @@
     <groupId>dev.muster</groupId>
     <artifactId>muster</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
   <artifactId>registry-client</artifactId>
@@ -59,7 +59,7 @@
   <build>
     <resources>
       <resource>
-        <directory>${project.basedir}/../..</directory>
+        <directory>${project.basedir}/../../..</directory>
         <includes>
           <include>LICENSE</include>
         </includes>

@@ -6,7 +6,7 @@
     <groupId>dev.muster</groupId>
     <artifactId>muster</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
   <artifactId>muster-spring-cloud-starter</artifactId>
