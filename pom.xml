@@ -46,6 +46,7 @@
     <module>modules/registry-backup</module>
     <module>modules/registry-cli</module>
     <module>modules/registry-keeper</module>
+    <module>modules/registry-planner</module>
     <module>modules/registry-sync</module>
 
     <!-- What other programs depend on. -->
@@ -250,6 +251,11 @@
       <dependency>
         <groupId>dev.muster</groupId>
         <artifactId>registry-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>registry-planner</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: Apache-2.0
-# Collects facts, gives them to the planner (the Java package dev.muster.cli.hosts), and carries out its steps. hosts.sh
+# Collects facts, gives them to the planner (the Java package dev.muster.planner), and carries out its steps. hosts.sh
 # sources this file.
 # shellcheck disable=SC2034,SC2154 # hosts.sh and its other files share these variables.
 
@@ -74,7 +74,7 @@ collect_facts() {
 
 # Writes the plan for the facts to $work/plan. If this machine cannot run the planner, as without a JDK, a host does.
 make_plan() {
-  local host main=dev.muster.cli.hosts.PlannerMain jars=("$distribution"/lib/registry-cli-[0-9]*.jar)
+  local host main=dev.muster.planner.PlannerMain jars=("$distribution"/lib/registry-planner-[0-9]*.jar)
   if "$distribution/bin/muster" java "${jars[0]}" "$main" <"$work/facts" >"$work/plan" 2>"$work/plan.err"; then return; fi
   for host in "${hosts[@]}"; do
     if grep -qxF "survey $host answered" "$work/facts"; then

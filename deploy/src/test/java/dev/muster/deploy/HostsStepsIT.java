@@ -183,7 +183,7 @@ final class HostsStepsIT {
     @Test
     void distributionOfAStrictUmaskIsReadableOnTheHosts() throws Exception {
         String copy =
-                "umask 077; mkdir -p muster-1.0/lib; cp -r \"$0\"/bin muster-1.0; cp \"$0\"/lib/registry-cli* muster-1.0/lib";
+                "umask 077; mkdir -p muster-1.0/lib; cp -r \"$0\"/bin muster-1.0; cp \"$0\"/lib/registry-{cli,planner}* muster-1.0/lib";
         Result copied = Script.run(folder, Map.of(), "bash", "-ec", copy, Rack.DISTRIBUTION.toString());
         assertThat(copied.code()).as(copied.text()).isZero();
         script = folder.resolve("muster-1.0/bin/hosts.sh");

@@ -50,14 +50,6 @@ final class ArchitectureTest {
                     .and(not(resideInAnyPackage("..cli.context", "..cli.process", "..cli.output"))));
 
     @ArchTest
-    static final ArchRule plannerRunsWithoutOtherJars = classes()
-            .that()
-            .resideInAPackage("dev.muster.cli.hosts")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage("dev.muster.cli.hosts", "java..", "org.jspecify..");
-
-    @ArchTest
     static final ArchRule onlyMainIsPublicAtTheTop = classes()
             .that()
             .resideInAPackage("dev.muster.cli")

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides whether the folder belongs to a cluster with TLS, and which certificates to issue. For one plan. */
+final class Certificates {
+    private static final String EXPECTED = "(expected: the folder that \"hosts.sh up\" created for this cluster)";
+
+    private final Request request;
+    private final Folder folder;
+    private final Cluster cluster;
+    private final Plan plan;
+
+    Certificates(Input input, Cluster cluster, Plan plan) {
+        this.request = input.request();
+        this.folder = input.folder();
+        this.cluster = cluster;
+        this.plan = plan;
+    }
+
+    void validate() {
+        if (cluster.isNew()) {
+            requireUnusedFolder();
+        } else if (folder.trusted().isEmpty()) {
+            requireLostFolder();
+        } else {
+            requireFolderOfCluster();
+        }
+        for (Cluster.Seat seat : cluster.seats()) {
+            // The host would get the key of that name.
+            if (Set.of("ca", Folder.OPERATOR).contains(seat.member().node())) {
+                plan.problem(seat.host() + " has the node " + seat.member().node()
+                        + " (expected: another name than that of a key in " + folder.path()
+                        + " that no host may have)");
+            }
+        }
+    }
+
+    /** Returns the name of the certificate with which the script uses the cluster. */
+    String credential() {
+        return issues() ? Folder.OPERATOR : folder.credential().orElseThrow();
+    }
+
+    /** Creates the authority if there is none, and the certificates that are missing. */
+    void issue() {
+        if (folder.trusted().isEmpty()) {
+            plan.add(Action.CREATE_AUTHORITY, owners(cluster.seats()));
+            plan.done(folder.path()
+                    + " has the certificate authority and the certificate of the operator: keep it in a safe place");
+            return;
+        }
+        List<Cluster.Seat> outdated = cluster.seats().stream()
+                .filter(this::hasCertificateOfAnotherHost)
+                .toList();
+        outdated.forEach(seat ->
+                plan.add(Action.DISCARD_CERTIFICATE, List.of(seat.member().node())));
+        List<String> missing = new ArrayList<>(owners(cluster.seats().stream()
+                .filter(seat -> outdated.contains(seat)
+                        || !folder.hasCertificate(seat.member().node()))
+                .toList()));
+        Stream.of(Folder.OPERATOR, Folder.KEEPER)
+                .filter(name -> !folder.hasCertificate(name))
+                .forEach(missing::add);
+        if (!missing.isEmpty()) {
+            plan.add(Action.ISSUE, missing);
+        }
+    }
+
+    /** Returns the nodes as {@code muster tls} expects them. */
+    static List<String> owners(List<Cluster.Seat> seats) {
+        return seats.stream()
+                .map(seat -> seat.member().node() + "=" + seat.member().place() + "+"
+                        + seat.host().address())
+                .toList();
+    }
+
+    private boolean issues() {
+        return request.command().renews() || !cluster.survey().fresh().isEmpty();
+    }
+
+    /** A restore may use new machines, and a repeated "up" may list the hosts in another order. */
+    private boolean hasCertificateOfAnotherHost(Cluster.Seat seat) {
+        String node = seat.member().node();
+        if (seat.host().hasNode() || !folder.hasCertificate(node)) {
+            return false;
+        }
+        return Restore.isWanted(request, cluster)
+                ? !folder.certifies(node, seat.host().address())
+                : cluster.isNew() && !folder.certifies(node, seat.host());
+    }
+
+    /**
+     * A new cluster may use a folder that an interrupted run has created, or that belonged to the cluster of its backup. A
+     * certificate for any further host means that the cluster may still run there.
+     */
+    private void requireUnusedFolder() {
+        if (folder.trusted().isEmpty()) {
+            return;
+        }
+        List<String> others = folder.nodes().entrySet().stream()
+                .filter(node -> cluster.hosts().stream().noneMatch(host -> folder.certifies(node.getKey(), host)))
+                .flatMap(node -> node.getValue().stream())
+                .distinct()
+                .toList();
+        if (!others.isEmpty() && !Restore.isWanted(request, cluster)) {
+            plan.problem(
+                    folder.path() + " has the certificates of another cluster, with the hosts "
+                            + String.join(" ", others)
+                            + " (expected: a folder for each cluster); name another one with --tls, or name all hosts of that cluster");
+        } else if (!folder.canIssue() && !isPrepared()) {
+            plan.problem(folder.path()
+                    + " has no ca-key.pem, which issues certificates (expected: the whole folder, or none)");
+        }
+    }
+
+    /** Whether the folder has all certificates that a new cluster needs. */
+    private boolean isPrepared() {
+        return folder.hasCertificate(Folder.OPERATOR)
+                && folder.hasCertificate(Folder.KEEPER)
+                && cluster.seats().stream()
+                        .allMatch(seat ->
+                                folder.hasCertificate(seat.member().node()) && !hasCertificateOfAnotherHost(seat));
+    }
+
+    private void requireLostFolder() {
+        String problem = folder.path() + " has no ca.pem " + EXPECTED;
+        if (request.command() != Command.AUTHORITY) {
+            plan.problem(problem + "; name it with --tls. If it is lost, run: " + renew("--authority "));
+        } else if (!folder.files().isEmpty()) {
+            plan.problem(problem + "; if that folder is lost, name an empty one");
+        }
+    }
+
+    private void requireFolderOfCluster() {
+        for (Host host : cluster.survey().installed()) {
+            if (!folder.isKnownTo(host)) {
+                plan.problem(host + ": /etc/muster/tls has no certificates of the authority in " + folder.path() + " "
+                        + EXPECTED + "; name it with --tls");
+            } else if (!request.command().renews()
+                    && folder.canIssue()
+                    && !host.authorities().equals(folder.trusted())) {
+                String option = folder.isReplacing()
+                        ? "--authority "
+                        : folder.replaced().isEmpty() ? "" : "--drop-old ";
+                plan.problem(host + " trusts other authorities than those in " + folder.path()
+                        + " (expected: the same); run: " + renew(option));
+            }
+        }
+        if (issues() && !folder.canIssue() && request.command() != Command.AUTHORITY) {
+            plan.problem(folder.path() + " has no ca-key.pem, which issues certificates " + EXPECTED
+                    + "; if it is lost, run: " + renew("--authority "));
+        } else if (folder.credential().isEmpty()) {
+            plan.problem(folder.path()
+                    + " has no certificate with which this script can use the cluster (expected: operator.pem and"
+                    + " operator-key.pem, or those of a person)");
+        }
+    }
+
+    /** Returns a command for all hosts that the cluster has now. */
+    String renew(String option) {
+        Stream<String> hosts =
+                Stream.concat(request.hosts().stream().filter(host -> !request.adds(host)), request.lost().stream());
+        return "hosts.sh renew " + option + hosts.collect(Collectors.joining(" "));
+    }
+}

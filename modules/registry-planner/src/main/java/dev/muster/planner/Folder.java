@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.io.ByteArrayInputStream;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The folder with the certificate authority, before the command. Immutable.
+ *
+ * @param files the names of its files
+ * @param trusted the certificates in {@code ca.pem}, in Base64
+ * @param replaced those that {@code renew --authority} has replaced
+ * @param nodes the names and addresses in the certificate of each node
+ */
+record Folder(
+        String path, Set<String> files, List<String> trusted, List<String> replaced, Map<String, List<String>> nodes) {
+    static final String OPERATOR = "operator";
+    static final String KEEPER = "keeper";
+
+    private static final String KEY = "-key.pem";
+    private static final Set<Integer> DNS_NAME_OR_ADDRESS = Set.of(2, 7);
+    private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]+");
+
+    static Folder of(Facts facts) {
+        Map<String, List<String>> nodes = new TreeMap<>();
+        for (String certificate : facts.all("certificate")) {
+            int space = certificate.lastIndexOf(' ');
+            List<String> hosts = hostsIn(certificate.substring(space + 1));
+            if (space > 0 && !hosts.isEmpty()) {
+                nodes.putIfAbsent(certificate.substring(0, space), hosts);
+            }
+        }
+        return new Folder(
+                facts.text("path"),
+                new TreeSet<>(facts.all("file")),
+                facts.all("trusted"),
+                facts.all("replaced"),
+                nodes);
+    }
+
+    /** Only nodes have hosts in their certificates. A damaged file has none; the command that uses it reports it. */
+    private static List<String> hostsIn(String base64) {
+        try {
+            X509Certificate certificate = (X509Certificate) CertificateFactory.getInstance("X.509")
+                    .generateCertificate(
+                            new ByteArrayInputStream(Base64.getDecoder().decode(base64)));
+            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+            return Stream.ofNullable(names)
+                    .flatMap(Collection::stream)
+                    .filter(name -> name.get(0) instanceof Integer kind && DNS_NAME_OR_ADDRESS.contains(kind))
+                    .map(name -> String.valueOf(name.get(1)))
+                    .toList();
+        } catch (CertificateException | IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+
+    boolean hasCertificate(String name) {
+        return files.contains(name + ".pem");
+    }
+
+    boolean canIssue() {
+        return files.contains("ca" + KEY);
+    }
+
+    /** Whether {@code renew --authority} has run, and {@code renew --drop-old} has not. */
+    boolean isReplacing() {
+        return !Collections.disjoint(replaced, trusted);
+    }
+
+    /** Whether a host trusts an authority of this folder, or one that has been replaced. */
+    boolean isKnownTo(Host host) {
+        return host.authorities().stream().anyMatch(each -> trusted.contains(each) || replaced.contains(each));
+    }
+
+    /** Returns the certificate with which the script uses the cluster: the operator's, or that of the folder's owner. */
+    Optional<String> credential() {
+        return files.stream()
+                .filter(file -> file.endsWith(KEY) && !file.equals("ca" + KEY))
+                .map(file -> file.substring(0, file.length() - KEY.length()))
+                .min(Comparator.comparing((String name) -> !name.equals(OPERATOR))
+                        .thenComparing(Comparator.naturalOrder()));
+    }
+
+    /** Whether the certificate of a node contains this name or address. */
+    boolean certifies(String node, String place) {
+        return nodes.getOrDefault(node, List.of()).stream()
+                .anyMatch(each -> canonical(each).equals(canonical(place)));
+    }
+
+    boolean certifies(String node, Host host) {
+        return certifies(node, host.name()) || certifies(node, host.address());
+    }
+
+    /** An IPv6 address has several spellings. Asks no name server. */
+    private static String canonical(String place) {
+        try {
+            return IPV6.matcher(place).matches()
+                    ? InetAddress.getByName("[" + place + "]").getHostAddress()
+                    : place;
+        } catch (UnknownHostException e) {
+            return place;
+        }
+    }
+}

@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Decides which node runs on which host, and at which address. For one plan. */
+final class Membership {
+    private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
+
+    private final Request request;
+    private final Folder folder;
+    private final Survey survey;
+    private final Plan plan;
+
+    Membership(Input input, Survey survey, Plan plan) {
+        this.request = input.request();
+        this.folder = input.folder();
+        this.survey = survey;
+        this.plan = plan;
+    }
+
+    Cluster decide() {
+        Optional<Host> witness = witness();
+        Peers known = witness.map(Host::peers).orElse(Peers.NONE);
+        leaveOutAbsent(known);
+        return witness.isPresent() ? existing(witness.get()) : founded();
+    }
+
+    /**
+     * Returns the host whose {@code peers} are taken for those of the cluster. A host may have missed a change of the
+     * members: it still has what another one had before.
+     */
+    private Optional<Host> witness() {
+        List<Host> hosts = survey.installed().stream()
+                .filter(host -> !host.peers().isEmpty())
+                .toList();
+        List<Host> older =
+                hosts.stream().filter(host -> !request.adds(host.destination())).toList();
+        Predicate<Host> isOutdated = host -> older.stream()
+                .anyMatch(
+                        other -> other.formerPeers().nodes().equals(host.peers().nodes())
+                                && !other.peers().nodes().equals(host.peers().nodes()));
+        return older.stream()
+                .filter(isOutdated.negate())
+                .findFirst()
+                .or(() -> hosts.stream().findFirst());
+    }
+
+    /** Only a member of a cluster that exists can be left out. Any other host may have a cluster of its own. */
+    private void leaveOutAbsent(Peers known) {
+        boolean refused = false;
+        for (Map.Entry<String, String> absent : survey.absent().entrySet()) {
+            String host = absent.getKey();
+            if (known.on(host).isPresent() && !request.adds(host)) {
+                plan.say(host + " does not answer and is left out: " + absent.getValue());
+            } else {
+                refused = true;
+                plan.problem(host + ": ssh cannot run commands as root there: " + absent.getValue()
+                        + " (expected: a key, bash, and the user root or sudo without a password)");
+            }
+        }
+        if (refused) {
+            plan.stopAtProblems();
+        }
+    }
+
+    private Cluster founded() {
+        if (request.command() != Command.UP) {
+            throw plan.refuse(
+                    "there is no node on " + Plan.names(survey.hosts()) + " (expected: the hosts of a cluster); to"
+                            + " install a new cluster, run: hosts.sh up " + Plan.names(survey.hosts()));
+        }
+        List<Cluster.Seat> seats = new ArrayList<>();
+        for (Host host : survey.hosts()) {
+            Member member =
+                    new Member("n" + (seats.size() + 1), survey.endpointOf(host, Member.DEFAULT_PORT), host.name());
+            seats.add(new Cluster.Seat(host, member, Optional.empty()));
+            requireNoData(host, plan);
+        }
+        return new Cluster(survey, seats, peers(seats, List.of()), true, Optional.empty());
+    }
+
+    private Cluster existing(Host witness) {
+        Peers before = witness.peers();
+        Optional<Member> leaving = request.lost().flatMap(lost -> leaving(lost, before));
+        Peers remaining = leaving.map(before::without).orElse(before);
+        Peers known = newHost().map(host -> withNew(host, remaining, before)).orElse(remaining);
+
+        List<Cluster.Seat> seats = new ArrayList<>();
+        for (Host host : survey.hosts()) {
+            Optional<Member> member = known.on(host);
+            if (member.isEmpty()) {
+                notAMember(host.destination(), known);
+            } else if (host.hasNode() && !host.knows(witness) && !witness.knows(host)) {
+                // All clusters have nodes named n1, n2 and n3, and a standby site has the same authority.
+                plan.problem(host + " has a node of another cluster than " + witness + ", with the hosts "
+                        + host.peers().places() + " (expected: hosts of one cluster)");
+            } else {
+                seats.add(seat(host, member.get()));
+            }
+        }
+        List<Member> absent = new ArrayList<>();
+        for (String host : survey.absent().keySet()) {
+            known.on(host)
+                    .ifPresentOrElse(
+                            member -> absent.add(new Member(member.node(), member.endpoint(), Host.nameOf(host))),
+                            () -> notAMember(host, known));
+        }
+        Peers peers = peers(seats, absent);
+        requireAll(known, peers);
+        return new Cluster(survey, seats, peers, false, leaving.map(Member::node));
+    }
+
+    private Optional<Host> newHost() {
+        return survey.hosts().stream()
+                .filter(host -> request.adds(host.destination()))
+                .findFirst();
+    }
+
+    /** Returns the member on the lost host; none if an interrupted run has removed it from all settings. */
+    private Optional<Member> leaving(String lost, Peers known) {
+        // Outdated settings may have a name that another host has got since.
+        Optional<Member> member = known.on(lost)
+                .or(() -> survey.hosts().stream()
+                        .flatMap(host -> host.peers().on(lost).stream())
+                        .filter(outdated -> known.withNode(outdated.node()).isEmpty())
+                        .findFirst());
+        boolean wasRemoved = survey.hosts().stream()
+                        .anyMatch(host -> host.formerPeers().on(lost).isPresent())
+                && newHost().map(host -> known.on(host).isPresent()).orElse(true);
+        if (member.isEmpty() && !wasRemoved) {
+            throw plan.refuse(
+                    lost + " is not a host of the cluster (expected: one in \"peers\": " + known.places() + ")");
+        }
+        return member;
+    }
+
+    /** Adds a member on the new host, unless an interrupted run has done that. */
+    private Peers withNew(Host host, Peers known, Peers before) {
+        boolean sharesName = survey.installed().stream()
+                .anyMatch(other -> !other.equals(host) && other.node().equals(host.node()));
+        if (known.on(host).isPresent() && !sharesName) {
+            return known;
+        }
+        if (host.hasNode() && (sharesName || !host.mark().equals(MemberChange.MARK))) {
+            throw plan.refuse(host + " has the node " + host.node()
+                    + ", which is no member of this cluster; a removed node cannot"
+                    + " join again (expected: a host without a node). Run: hosts.sh down " + host + ". Then move"
+                    + " /etc/muster/muster.yaml and the content of /var/lib/muster away on " + host
+                    + ", and run this command again");
+        }
+        if (!host.hasNode()) {
+            requireNoData(host, plan);
+        }
+        String endpoint = survey.endpointOf(host, before.members().get(0).port());
+        return known.with(new Member(host.hasNode() ? host.node() : unusedName(), endpoint, host.name()));
+    }
+
+    /** Returns a name that no node had: a removed node may come back, and its certificate may still exist. */
+    private String unusedName() {
+        Stream<String> nodes = survey.hosts().stream()
+                .flatMap(host -> Stream.of(host.peers(), host.formerPeers()))
+                .flatMap(peers -> peers.nodes().stream());
+        Stream<String> certificates = folder.files().stream().filter(file -> file.matches("n\\d+(-key)?\\.pem"));
+        long highest = Stream.concat(nodes, certificates)
+                .map(name -> name.replaceAll("\\D", ""))
+                .filter(digits -> digits.matches("\\d{1,18}"))
+                .mapToLong(Long::parseLong)
+                .max()
+                .orElse(0);
+        return "n" + (highest + 1);
+    }
+
+    private Cluster.Seat seat(Host host, Member known) {
+        if ((!request.command().renews() && isUnresolved(host, known)) || leadsTo(host, known)) {
+            return new Cluster.Seat(host, new Member(known.node(), known.endpoint(), host.name()), Optional.empty());
+        }
+        String endpoint = survey.endpointOf(host, known.port());
+        if (request.command() == Command.UP) {
+            plan.problem(host + ": \"peers\" has " + known.endpoint()
+                    + ", which does not lead to this host any more (expected: " + endpoint
+                    + "); to change \"peers\" on all hosts, run: hosts.sh restart "
+                    + String.join(" ", request.hosts()));
+        }
+        return new Cluster.Seat(host, new Member(known.node(), endpoint, host.name()), Optional.of(known.endpoint()));
+    }
+
+    /** Reports hosts that cannot resolve the name in {@code peers}. That does not mean that the named host has moved. */
+    private boolean isUnresolved(Host host, Member member) {
+        String name = host.name();
+        List<Host> unable = survey.hosts().stream()
+                .filter(each ->
+                        member.place().equals(name) && each.resolve(name).isEmpty())
+                .toList();
+        for (Host each : unable) {
+            plan.problem(each + " cannot resolve " + name + " (expected: the address of " + name
+                    + ", because \"peers\" has this" + " name); correct DNS or /etc/hosts on " + each);
+        }
+        return !unable.isEmpty();
+    }
+
+    /** Any other name than that for ssh is the choice of an administrator, and stays. */
+    private boolean leadsTo(Host host, Member member) {
+        String place = member.place();
+        return place.equals(host.name())
+                ? survey.isKnownByName(host)
+                : !ADDRESS.matcher(place).matches() || host.hasAddress(place);
+    }
+
+    private Peers peers(List<Cluster.Seat> seats, List<Member> absent) {
+        List<Member> members = Stream.concat(seats.stream().map(Cluster.Seat::member), absent.stream())
+                .sorted(Comparator.comparing(Member::toString))
+                .toList();
+        requireDistinct(members, Member::endpoint, "address");
+        requireDistinct(members, Member::node, "node");
+        return new Peers(members);
+    }
+
+    private void requireDistinct(List<Member> members, Function<Member, String> property, String what) {
+        List<String> values = members.stream().map(property).toList();
+        values.stream()
+                .distinct()
+                .filter(value -> Collections.frequency(values, value) > 1)
+                .forEach(value -> plan.problem("two of the hosts have the same " + what + " " + value
+                        + " (expected: different hosts, all of one cluster)"));
+    }
+
+    private void requireAll(Peers known, Peers planned) {
+        for (Member member : known.members()) {
+            if (planned.withNode(member.node()).isEmpty()) {
+                String host = member.name().isEmpty() ? member.place() : member.name();
+                plan.problem("the cluster has the node " + member.node() + " on " + host
+                        + ", too (expected: all hosts of the"
+                        + " cluster, also those that do not answer); to take a host out, run: hosts.sh remove " + host
+                        + " "
+                        + String.join(" ", request.hosts()));
+            }
+        }
+    }
+
+    private void notAMember(String host, Peers known) {
+        plan.problem(host + " is not a host of the cluster (expected: one in \"peers\": " + known.places()
+                + "); to add it, run:"
+                + " hosts.sh add " + host + " HOST...; to put it in the place of a lost host: hosts.sh replace LOST "
+                + host
+                + " OTHER...");
+    }
+
+    static void requireNoData(Host host, Plan plan) {
+        if (host.hasData()) {
+            plan.problem(host + ": " + host.facts().text("data")
+                    + " has data (expected: an empty folder for a new node); move the" + " data away");
+        }
+    }
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The three forms of the command renew. For one plan.
+ *
+ * <p>The old authority does not sign the new one: its path length is 0, so clients in Go would refuse the chain.
+ * Dropping it restarts the nodes, because TLS checks a certificate only in the handshake, and a restart ends
+ * connections without failed calls.
+ */
+final class Renewal {
+    private final Command command;
+    private final Folder folder;
+    private final Cluster cluster;
+    private final Certificates certificates;
+    private final Restarts restarts;
+    private final Plan plan;
+
+    Renewal(Input input, Cluster cluster, Certificates certificates, Restarts restarts, Plan plan) {
+        this.command = input.request().command();
+        this.folder = input.folder();
+        this.cluster = cluster;
+        this.certificates = certificates;
+        this.restarts = restarts;
+        this.plan = plan;
+    }
+
+    void validate(Security security) {
+        boolean hasReplaced = !folder.replaced().isEmpty();
+        if (command.renews() && security != Security.TLS) {
+            plan.problem("the cluster does not use TLS (expected: certificates to renew)");
+        } else if (command == Command.RENEW && folder.isReplacing()) {
+            plan.problem("the authority is being replaced (expected: first the end of that); run: "
+                    + certificates.renew("--drop-old "));
+        } else if (command == Command.AUTHORITY && hasReplaced && folder.canIssue() && !folder.isReplacing()) {
+            plan.problem(
+                    "the last replacement of the authority has not ended on all hosts (expected: first the end of that, which"
+                            + " also gives the new authority to hosts that missed it); run: "
+                            + certificates.renew("--drop-old "));
+        } else if (command == Command.DROP_OLD && !hasReplaced) {
+            plan.problem(folder.path() + " has no authority that was replaced (expected: one, after "
+                    + certificates.renew("--authority ") + ")");
+        }
+    }
+
+    void renewCertificates() {
+        certificates.issue();
+        plan.add(Action.RENEW, List.of());
+        plan.on(cluster.hosts(), Action.INSTALL_CERTIFICATES);
+        plan.done("the certificates of " + cluster.hosts().size() + " hosts are renewed");
+    }
+
+    /** The nodes keep their certificates until the old authority is dropped, because clients need the new ca.pem for new ones. */
+    void addAuthority() {
+        if (folder.trusted().isEmpty()) {
+            Stream<String> authorities = cluster.survey().installed().stream()
+                    .flatMap(host -> host.authorities().stream())
+                    .distinct();
+            String nodes = String.join(",", Certificates.owners(cluster.seats()));
+            plan.add(
+                    Action.REPLACE_FOLDER,
+                    Stream.concat(Stream.of(nodes), authorities).toList());
+            plan.done(folder.path()
+                    + " has the certificate authority and the certificate of the operator: keep it in a safe place");
+            plan.done(folder.path()
+                    + " is new. Certificates of clients are lost with the old folder; to issue others, run: muster tls"
+                    + " add NAME");
+        } else {
+            plan.add(Action.ADD_AUTHORITY, List.of());
+            certificates.issue();
+        }
+        trust();
+        plan.done("the nodes trust a new authority besides the old one. Copy ca.pem and the new certificates from "
+                + folder.path() + " to all clients. Then run: " + certificates.renew("--drop-old "));
+    }
+
+    /** Gives the nodes certificates of the new authority, makes them trust only that one, and ends all older connections. */
+    void dropAuthority() {
+        certificates.issue();
+        plan.on(cluster.hosts(), Action.INSTALL_CERTIFICATES);
+        plan.add(Action.AWAIT_CERTIFICATES, List.of());
+        plan.on(cluster.hosts(), Action.AWAIT);
+        if (folder.isReplacing()) {
+            plan.add(Action.DROP_AUTHORITY, List.of());
+            trust();
+        }
+        restarts.restartNodes();
+        // Hosts that did not answer still have certificates of the old authority, by which the script recognizes them.
+        if (cluster.isComplete()) {
+            plan.add(Action.FORGET_AUTHORITY, List.of());
+        }
+        plan.done("the nodes trust only the new authority. Copy " + folder.path() + "/ca.pem to all clients");
+    }
+
+    private void trust() {
+        plan.on(cluster.hosts(), Action.INSTALL_AUTHORITIES);
+        plan.add(Action.AWAIT_CERTIFICATES, List.of());
+    }
+}

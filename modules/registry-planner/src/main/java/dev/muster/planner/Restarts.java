@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides in which order nodes restart. A node that may serve is stopped only after another host has confirmed that the
+ * others are a majority, unless the operator accepts an outage. For one plan.
+ *
+ * <p>Two nodes need {@code --at-once}. Such a cluster is often what is left after a removal, and its operator expects
+ * no outage; a warning would come when that has begun. Nobody expects a single node to serve during its restart.
+ */
+final class Restarts {
+    private final Input input;
+    private final Request request;
+    private final Cluster cluster;
+    private final Plan plan;
+
+    Restarts(Input input, Cluster cluster, Plan plan) {
+        this.input = input;
+        this.request = input.request();
+        this.cluster = cluster;
+        this.plan = plan;
+    }
+
+    void validate() {
+        boolean inTurn = request.command() == Command.DROP_OLD
+                || (request.command() == Command.RESTART
+                        && cluster.seats().stream().anyMatch(Restarts::isActive));
+        if (inTurn && !request.atOnce()) {
+            obstacle().ifPresent(plan::problem);
+        }
+    }
+
+    /** Restarts the nodes that take no part in the cluster at the same time, and then the others one after the other. */
+    void restartAll() {
+        if (request.atOnce()) {
+            together(cluster.hosts(), Action.RESTART);
+            plan.on(cluster.hosts(), Action.AWAIT);
+            return;
+        }
+        List<Host> active = cluster.hosts(Restarts::isActive);
+        // A node that runs but does not seem to serve may be needed for the majority, as long as any node serves.
+        boolean serves = cluster.seats().stream().anyMatch(Restarts::isDoubtful) && mayAnyNodeServe();
+        List<Host> doubtful = cluster.hosts(seat -> isDoubtful(seat) && serves);
+        // Others cannot reach a node at an address that its host does not have any more.
+        List<Host> unreachable = cluster.hosts(seat -> isDoubtful(seat) && !serves && seat.hasMoved());
+        List<Host> idle = cluster.hosts(
+                seat -> seat.host().state() == Host.State.NONE || (isDoubtful(seat) && !serves && !seat.hasMoved()));
+        if (!doubtful.isEmpty()) {
+            obstacle().ifPresent(plan::problem);
+            plan.stopAtProblems();
+        }
+        together(unreachable, Action.RESTART);
+        together(idle, Action.RESTART_IDLE);
+        // Some of these may not serve before all are restarted.
+        doubtful.forEach(host -> alone(host, Action.RESTART));
+        if (active.size() < cluster.hosts().size()) {
+            plan.on(cluster.hosts(), Action.AWAIT);
+        }
+        if (!active.isEmpty() || (!idle.isEmpty() && !request.dryRun())) {
+            List<Host> order = order();
+            Set<String> spared = input.about(Topic.SPARED).keySet();
+            inTurn(
+                    order.stream()
+                            .filter(host -> active.contains(host) || spared.contains(host.destination()))
+                            .toList(),
+                    Action.RESTART);
+        }
+    }
+
+    /** Restarts all nodes with the release and the settings that they have. */
+    void restartNodes() {
+        if (request.atOnce()) {
+            plan.on(cluster.hosts(), Action.RESTART_NODE);
+            plan.on(cluster.hosts(), Action.AWAIT);
+        } else {
+            inTurn(order(), Action.RESTART_NODE);
+        }
+    }
+
+    private static boolean isActive(Cluster.Seat seat) {
+        return seat.host().state() == Host.State.LISTENING && !seat.hasMoved();
+    }
+
+    private static boolean isDoubtful(Cluster.Seat seat) {
+        return seat.host().state() != Host.State.NONE && !isActive(seat);
+    }
+
+    /** Returns why no majority can serve while each node restarts. A single node has no others to wait for. */
+    private Optional<String> obstacle() {
+        int needed = cluster.size() / 2 + 2;
+        if (cluster.size() == 2) {
+            return Optional.of(
+                    "a cluster of two nodes does not serve while one restarts (expected: three nodes or more); add a host"
+                            + " first, or add --at-once, which interrupts the service");
+        }
+        if (cluster.size() > 2 && cluster.hosts().size() < needed) {
+            return Optional.of(cluster.hosts().size() + " of " + cluster.size()
+                    + " hosts answer, so the cluster does not serve while"
+                    + " one of them restarts (expected: " + needed + "); replace "
+                    + String.join(" ", cluster.survey().absent().keySet())
+                    + " first, or add --at-once, which interrupts the service");
+        }
+        return Optional.empty();
+    }
+
+    /** Whether any host sees a node that serves, or cannot tell. Also asks former endpoints, and hosts that ssh does not reach. */
+    private boolean mayAnyNodeServe() {
+        String endpoints = Stream.concat(
+                        cluster.peers().members().stream().map(Member::endpoint),
+                        cluster.seats().stream().flatMap(seat -> seat.movedFrom().stream()))
+                .collect(Collectors.joining(","));
+        Map<String, Facts> answers =
+                plan.ask(Topic.SERVING, new Step(Action.ASK_SERVING, destinations(), List.of(endpoints)));
+        return destinations().stream()
+                .map(answers::get)
+                .anyMatch(facts -> facts == null || facts.has("error") || facts.has("serves"));
+    }
+
+    /** Returns all hosts: first those whose nodes do not serve, that of the leader last. Safety does not depend on this order. */
+    private List<Host> order() {
+        List<String> serving =
+                plan.ask(Topic.ORDER, new Step(Action.ASK_ORDER, destinations(), List.of())).values().stream()
+                        .flatMap(facts -> facts.all("serves").stream())
+                        .toList();
+        return cluster.hosts().stream()
+                .sorted(Comparator.comparingInt(
+                        host -> serving.indexOf(cluster.memberOn(host).node())))
+                .toList();
+    }
+
+    private List<String> destinations() {
+        return cluster.hosts().stream().map(Host::destination).toList();
+    }
+
+    private void together(List<Host> hosts, Action restart) {
+        if (!hosts.isEmpty()) {
+            plan.done("these are restarted at the same time: " + Plan.names(hosts));
+            plan.on(hosts, restart);
+        }
+    }
+
+    private void inTurn(List<Host> hosts, Action restart) {
+        Optional<String> obstacle = obstacle();
+        // Nodes that did not run at the survey may serve by now.
+        if (!hosts.isEmpty() && obstacle.isPresent()) {
+            throw plan.fail(Plan.INCOMPLETE, Plan.names(hosts) + ": not restarted: " + obstacle.get());
+        }
+        for (Host host : hosts) {
+            alone(host, restart);
+            plan.on(cluster.hosts(), Action.AWAIT);
+        }
+    }
+
+    private void alone(Host host, Action restart) {
+        plan.on(
+                cluster.hosts(seat -> !seat.host().equals(host)),
+                Action.REQUIRE_MAJORITY,
+                host.destination(),
+                cluster.memberOn(host).node());
+        plan.done(host + " is restarted");
+        plan.on(List.of(host), restart);
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The hosts of a command, in its order. Immutable.
+ *
+ * @param hosts those that have answered
+ * @param absent the others, each with the reason
+ */
+record Survey(List<Host> hosts, Map<String, String> absent) {
+    private static final int CLOCK_LIMIT_SECONDS = 5;
+
+    /** Sorts the hosts, and reports what is wrong with each of them. */
+    static Survey of(Input input, Plan plan) {
+        Request request = input.request();
+        List<Host> hosts = new ArrayList<>();
+        Map<String, String> absent = new LinkedHashMap<>();
+        for (String destination : request.hosts()) {
+            Facts facts = input.about(Topic.SURVEY).getOrDefault(destination, Facts.NONE);
+            Host.of(destination, facts)
+                    .ifPresentOrElse(hosts::add, () -> absent.put(destination, reason(destination, facts)));
+        }
+        for (Host host : hosts) {
+            host.facts().all("problem").forEach(problem -> plan.problem(host + ": " + problem));
+            if (!host.facts().find("build").orElse(request.build()).equals(request.build())) {
+                plan.problem(host + ": /opt/" + request.release()
+                        + " is another build of this release (expected: the same, or"
+                        + " none); stop the node and rename that folder");
+            }
+        }
+        compareClocks(hosts, request.surveySeconds(), plan);
+        return new Survey(hosts, absent);
+    }
+
+    private static String reason(String destination, Facts facts) {
+        String reason =
+                facts.has("error") ? String.join("\n", facts.all("error")).strip() : "its answer is incomplete";
+        return reason.contains("Host key verification failed")
+                ? reason + "; to accept the key of this host, connect once by hand: ssh " + destination
+                : reason;
+    }
+
+    /** Compares each clock with the middle one, because most clocks are right. */
+    private static void compareClocks(List<Host> hosts, long surveySeconds, Plan plan) {
+        List<Host> sorted =
+                hosts.stream().sorted(Comparator.comparingLong(Host::clock)).toList();
+        for (Host host : hosts) {
+            Host middle = sorted.get((sorted.size() - 1) / 2);
+            long difference = host.clock() - middle.clock();
+            if (Math.abs(difference) > CLOCK_LIMIT_SECONDS + surveySeconds) {
+                plan.problem(host + ": its clock differs by " + difference + " s from that of " + middle
+                        + " (expected: at most " + CLOCK_LIMIT_SECONDS
+                        + " s); synchronize the clocks, for example with chrony");
+            }
+        }
+    }
+
+    List<Host> installed() {
+        return hosts.stream().filter(Host::hasNode).toList();
+    }
+
+    List<Host> fresh() {
+        return hosts.stream().filter(host -> !host.hasNode()).toList();
+    }
+
+    /** Whether all hosts resolve the name of this host to the same address, and the host has that address. */
+    boolean isKnownByName(Host host) {
+        Optional<String> address = host.resolve(host.name()).filter(host::hasAddress);
+        return address.isPresent()
+                && hosts.stream().allMatch(each -> each.resolve(host.name()).equals(address));
+    }
+
+    /** Returns the endpoint for a node on this host: with its name if possible, because an address may change. */
+    String endpointOf(Host host, int port) {
+        return Member.endpoint(isKnownByName(host) ? host.name() : host.address(), port);
+    }
+}

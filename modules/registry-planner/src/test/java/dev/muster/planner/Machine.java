@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** A simulated host. Its fields are what the functions of on-host*.sh read and write. */
+final class Machine {
+    final String name;
+    /** Further facts, which win over the true ones. */
+    final List<String> claims = new ArrayList<>();
+
+    String address;
+    /** Why ssh fails; empty if it works. */
+    String error = "";
+
+    String node = "";
+    List<String> peers = List.of();
+    List<String> former = List.of();
+    List<String> settings = List.of();
+    /** The number of the cluster whose data it has, or 0. */
+    int data;
+
+    boolean backup;
+    String mark = "";
+    boolean tls;
+    List<String> authorities = List.of();
+    /** The authority that has signed the certificate of its node. */
+    String issuer = "";
+
+    Host.State state = Host.State.NONE;
+    /** Whether the node will open its ports soon. Otherwise one that is starting hangs. */
+    boolean booting;
+
+    Machine(String name, String address) {
+        this.name = name;
+        this.address = address;
+    }
+
+    void claim(String... facts) {
+        claims.addAll(List.of(facts));
+    }
+
+    void cutPower() {
+        error = "connect to host " + name + " port 22: No route to host";
+        stop();
+    }
+
+    void stop() {
+        state = Host.State.NONE;
+        booting = false;
+    }
+
+    void boot() {
+        state = Host.State.STARTING;
+        booting = true;
+    }
+
+    /** Removes the node with its data, as the manual says. */
+    void wipe() {
+        stop();
+        node = "";
+        peers = List.of();
+        former = List.of();
+        data = 0;
+        mark = "";
+        tls = false;
+        authorities = List.of();
+    }
+
+    Facts survey(Collection<Machine> all) {
+        if (!error.isEmpty()) {
+            return new Facts(List.of("error " + error));
+        }
+        List<String> facts = new ArrayList<>(List.of("clock 1000", "address " + address, "addresses " + address));
+        all.forEach(each -> facts.add("address-of-" + each.name + " " + each.address));
+        if (!node.isEmpty()) {
+            facts.add("node " + node);
+        }
+        peers.forEach(member -> facts.add("member " + member));
+        former.forEach(member -> facts.add("former " + member));
+        authorities.forEach(authority -> facts.add("authority " + authority));
+        if (tls) {
+            facts.add("tls yes");
+        }
+        if (backup) {
+            facts.add("restored yes");
+        } else if (data != 0) {
+            facts.add("data /var/lib/muster");
+        }
+        facts.add("unfinished " + mark);
+        facts.add("state " + Step.word(state));
+        facts.addAll(claims);
+        return new Facts(facts);
+    }
+}

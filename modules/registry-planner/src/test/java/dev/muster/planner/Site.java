@@ -1,0 +1,429 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Simulated hosts, and the script: carries out plans as {@code deploy/hosts/steps.sh} does. Fails when a step costs the
+ * majority, names a host that did not answer, or mixes clusters.
+ */
+final class Site {
+    static final int INTERRUPTED = 130;
+
+    final Map<String, Machine> machines = new TreeMap<>();
+    /** The members of each cluster that was founded. Its number is the index plus one. */
+    final List<Set<String>> clusters = new ArrayList<>();
+
+    Keys keys = new Keys();
+    /** Whether hosts confirm a majority that exists. */
+    boolean confirmsMajority = true;
+    /** Whether hosts can ask the nodes for their status. */
+    boolean canAsk = true;
+    /** The number of changes after which the script is killed. */
+    int changesLeft = Integer.MAX_VALUE;
+    /** Runs before each step. */
+    Runnable meanwhile = () -> {};
+
+    private int authorities;
+
+    /**
+     * How a command ended.
+     *
+     * @param text its messages
+     * @param steps each as "action HOST,... ARGUMENT..."
+     */
+    record Result(int code, String text, List<String> steps) {
+        List<String> steps(String... actions) {
+            return steps.stream()
+                    .filter(step -> List.of(actions).contains(step.substring(0, step.indexOf(' '))))
+                    .toList();
+        }
+
+        List<String> restarts() {
+            return steps("restart", "restart_idle", "restart_node");
+        }
+    }
+
+    /** Creates empty hosts. */
+    Site(String... names) {
+        for (String name : names) {
+            machines.put(name, new Machine(name, name.contains(":") ? name : "10.0.0." + (machines.size() + 1)));
+        }
+    }
+
+    /** Returns the hosts alpha to zeta, all empty. */
+    static Site empty() {
+        return new Site("alpha", "beta", "gamma", "delta", "epsilon", "zeta");
+    }
+
+    /** Returns these hosts with a cluster without TLS on alpha, beta and gamma. */
+    static Site plaintext() {
+        Site site = empty();
+        site.succeeds("up alpha beta gamma --insecure");
+        return site;
+    }
+
+    /** Returns the same with TLS. */
+    static Site encrypted() {
+        Site site = empty();
+        site.succeeds("up alpha beta gamma");
+        return site;
+    }
+
+    Machine host(String destination) {
+        return Objects.requireNonNull(machines.get(Host.nameOf(destination)), destination);
+    }
+
+    List<Machine> installed() {
+        return machines.values().stream()
+                .filter(machine -> !machine.node.isEmpty())
+                .toList();
+    }
+
+    Result succeeds(String command) {
+        return ends(0, command);
+    }
+
+    Result ends(int code, String command) {
+        Result result = run(command);
+        assertThat(result.code()).as(result::text).isEqualTo(code);
+        return result;
+    }
+
+    /** Returns the messages of a command that is refused before it has changed anything. */
+    String refuses(String command) {
+        Result result = ends(Plan.REFUSED, command);
+        assertThat(result.steps()).isEqualTo(result.steps("say", "fail"));
+        assertThat(result.text()).endsWith("nothing was started or stopped\n");
+        return result.text();
+    }
+
+    /** Runs a command line. Options with a value have the form {@code --restore=CHECKSUM}. */
+    Result run(String command) {
+        return new Run(request(command)).toEnd();
+    }
+
+    private static Request request(String command) {
+        List<String> words = List.of(command.split(" ", -1));
+        List<String> facts = new ArrayList<>(List.of("command " + words.get(0), "release muster-9", "build 9"));
+        List<String> hosts = new ArrayList<>();
+        for (String word : words.subList(1, words.size())) {
+            if (word.equals("--authority") || word.equals("--drop-old")) {
+                facts.add("command " + word.substring(2));
+            } else if (word.startsWith("--")) {
+                facts.add(word.substring(2).replace("restore", "backup").replace('=', ' ')
+                        + (word.contains("=") ? "" : " yes"));
+            } else {
+                hosts.add(word);
+            }
+        }
+        if (Set.of("remove", "replace").contains(words.get(0))) {
+            facts.add("lost " + hosts.remove(0));
+        }
+        if (Set.of("add", "replace").contains(words.get(0))) {
+            facts.add("new " + hosts.get(0));
+            Collections.rotate(hosts, -1);
+        }
+        facts.add("hosts " + String.join(" ", hosts));
+        return Request.of(new Facts(facts));
+    }
+
+    /** Lets nodes open their ports, join their cluster, or found one if all of their peers run without data. */
+    void settle() {
+        for (Machine machine : installed()) {
+            if (machine.booting) {
+                machine.booting = false;
+                machine.state = Host.State.LISTENING;
+            }
+        }
+        for (Machine machine : installed()) {
+            if (machine.data == 0 && machine.state == Host.State.LISTENING) {
+                joinOrFound(machine);
+            }
+        }
+    }
+
+    private void joinOrFound(Machine machine) {
+        Peers peers = Peers.parse(machine.peers);
+        List<Machine> running = peers.members().stream()
+                .map(member -> host(member.name()))
+                .filter(peer -> peer.state == Host.State.LISTENING)
+                .toList();
+        int cluster = running.stream().mapToInt(peer -> peer.data).max().orElse(0);
+        if (cluster == 0 && running.size() == peers.members().size()) {
+            clusters.add(new TreeSet<>(peers.nodes()));
+            for (Machine founder : running) {
+                founder.data = clusters.size();
+                founder.backup = false;
+            }
+        } else if (cluster != 0 && clusters.get(cluster - 1).contains(machine.node)) {
+            machine.data = cluster;
+        }
+    }
+
+    private List<Machine> voters(int cluster) {
+        return installed().stream()
+                .filter(machine -> cluster != 0 && machine.data == cluster && machine.state == Host.State.LISTENING)
+                .filter(machine -> clusters.get(cluster - 1).contains(machine.node))
+                .toList();
+    }
+
+    private boolean hasMajority(int cluster) {
+        return cluster != 0
+                && voters(cluster).size() > clusters.get(cluster - 1).size() / 2;
+    }
+
+    boolean serves(Machine machine) {
+        return hasMajority(machine.data) && voters(machine.data).contains(machine);
+    }
+
+    /** Ends the script. */
+    private static final class Exit extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private final int code;
+
+        Exit(int code) {
+            super(null, null, false, false);
+            this.code = code;
+        }
+    }
+
+    /** One call of the script. */
+    private final class Run {
+        private final Request request;
+        private final Folder folder = keys.describe();
+        private final Map<Topic, Map<String, Facts>> answers = new HashMap<>();
+        private final Map<Machine, String> nodes = new HashMap<>();
+        private final List<String> done = new ArrayList<>();
+        private final StringBuilder text = new StringBuilder();
+        private List<String> peers = List.of();
+        private List<String> settings = List.of();
+
+        Run(Request request) {
+            this.request = request;
+        }
+
+        Result toEnd() {
+            request.hosts()
+                    .forEach(host -> answer(Topic.SURVEY, host, host(host).survey(machines.values())));
+            try {
+                List<Step> steps;
+                do {
+                    steps = Planner.plan(new Input(request, folder, answers));
+                    steps.forEach(this::carryOut);
+                } while (!steps.isEmpty()
+                        && steps.get(steps.size() - 1).action().name().startsWith("ASK_"));
+                return new Result(0, text.toString(), done);
+            } catch (Exit exit) {
+                return new Result(exit.code, text.toString(), done);
+            }
+        }
+
+        private void answer(Topic topic, String host, Facts facts) {
+            answers.computeIfAbsent(topic, first -> new HashMap<>()).put(host, facts);
+        }
+
+        private void carryOut(Step step) {
+            meanwhile.run();
+            List<String> words = step.arguments();
+            List<Machine> hosts = step.hosts().stream().map(Site.this::host).toList();
+            done.add(Step.word(step.action()) + " "
+                    + (String.join(",", step.hosts()) + " " + String.join(" ", words)).strip());
+            if (step.action() != Action.ASK_LOST && hosts.stream().anyMatch(host -> !host.error.isEmpty())) {
+                throw new AssertionError("a step for a host that does not answer: " + step);
+            }
+            switch (step.action()) {
+                case SEAT -> nodes.put(hosts.get(0), words.get(0));
+                case PEERS -> peers = words;
+                case SETTINGS -> settings = words;
+                case SAY, DONE, PRINT -> text.append(words.get(0)).append('\n');
+                case FAIL -> {
+                    text.append(words.get(1)).append('\n');
+                    throw new Exit(Integer.parseInt(words.get(0)));
+                }
+                case ASK_SERVING -> step.hosts().forEach(host -> answer(Topic.SERVING, host, serving()));
+                case ASK_ORDER -> answer(Topic.ORDER, step.hosts().get(0), serving());
+                case ASK_LOST ->
+                    answer(Topic.LOST, step.hosts().get(0), hosts.get(0).survey(machines.values()));
+                case CREATE_AUTHORITY -> change(() -> keys.create("ca" + ++authorities, words));
+                case REPLACE_FOLDER ->
+                    change(() -> {
+                        keys.create("ca" + ++authorities, List.of(words.get(0).split(",", -1)));
+                        keys.replaced.addAll(words.subList(1, words.size()));
+                        keys.trusted.addAll(keys.replaced);
+                    });
+                case DISCARD_CERTIFICATE -> change(() -> keys.discard(words.get(0)));
+                case ISSUE -> words.forEach(owner -> change(() -> keys.issue(List.of(owner))));
+                case ADD_AUTHORITY -> change(() -> keys.replaceAuthority("ca" + ++authorities));
+                case DROP_AUTHORITY -> change(() -> keys.trusted.removeAll(keys.replaced));
+                case FORGET_AUTHORITY -> change(keys.replaced::clear);
+                case INSTALL_CERTIFICATES -> each(hosts, this::installCertificates);
+                case INSTALL_AUTHORITIES -> each(hosts, host -> host.authorities = List.copyOf(keys.trusted));
+                case RESTORE ->
+                    each(hosts, host -> {
+                        host.mark = words.get(0);
+                        host.backup = host.data == 0;
+                    });
+                case MARK -> each(hosts, host -> host.mark = words.get(0));
+                case UNMARK -> each(hosts, host -> host.mark = "");
+                case CONFIGURE -> each(hosts, this::configure);
+                case START -> each(hosts, this::start);
+                case AWAIT, CHECK -> await(hosts);
+                case CHANGE_MEMBERS -> change(() -> changeMembers(hosts.get(0), words));
+                case STOP -> each(hosts, host -> takeDown(host, host::stop));
+                case REQUIRE_MAJORITY -> requireMajority(hosts);
+                case RESTART ->
+                    each(hosts, host -> {
+                        configure(host);
+                        takeDown(host, host::boot);
+                    });
+                case RESTART_IDLE -> each(hosts, this::restartIdle);
+                case RESTART_NODE -> each(hosts, host -> takeDown(host, host::boot));
+                case CREDENTIAL,
+                        SHOW_VARIABLES,
+                        INSTALL_RELEASE,
+                        LISTEN,
+                        TEST_PORTS,
+                        TEST_HTTP_PORTS,
+                        RENEW,
+                        AWAIT_CERTIFICATES,
+                        ADMIT_KEEPERS -> {}
+            }
+        }
+
+        private void change(Runnable change) {
+            if (changesLeft-- == 0) {
+                throw new Exit(INTERRUPTED);
+            }
+            change.run();
+        }
+
+        private void each(List<Machine> hosts, Consumer<Machine> change) {
+            hosts.forEach(host -> change(() -> change.accept(host)));
+        }
+
+        /** The first node leads. */
+        private Facts serving() {
+            List<String> serving = installed().stream()
+                    .filter(Site.this::serves)
+                    .map(machine -> "serves " + machine.node)
+                    .sorted()
+                    .collect(Collectors.toCollection(ArrayList::new));
+            Collections.rotate(serving, -1);
+            return new Facts(canAsk ? serving : List.of("error no JDK"));
+        }
+
+        private void installCertificates(Machine host) {
+            if (!keys.files.contains(nodes.get(host) + ".pem")) {
+                throw new AssertionError("there is no certificate for " + host.name);
+            }
+            host.authorities = List.copyOf(keys.trusted);
+            host.issuer = keys.trusted.get(0);
+        }
+
+        private void configure(Machine host) {
+            String node = Objects.requireNonNull(nodes.get(host));
+            if (host.node.isEmpty()) {
+                host.node = node;
+                host.tls = !host.authorities.isEmpty();
+                host.settings = settings;
+                host.peers = peers;
+            } else if (!host.peers.equals(peers)) {
+                host.former = host.peers;
+                host.peers = peers;
+            }
+            long owners = Peers.parse(peers).members().stream()
+                    .mapToInt(member -> host(member.name()).data)
+                    .filter(cluster -> cluster != 0)
+                    .distinct()
+                    .count();
+            if (!host.node.equals(node) || owners > 1) {
+                throw new AssertionError(
+                        host.name + " with the node " + host.node + " gets the settings of another one: " + peers);
+            }
+        }
+
+        private void start(Machine host) {
+            if (host.node.isEmpty()) {
+                throw new AssertionError(host.name + " has no node to start");
+            }
+            if (host.state != Host.State.LISTENING) {
+                host.boot();
+            }
+        }
+
+        private void restartIdle(Machine host) {
+            configure(host);
+            if (host.state == Host.State.LISTENING) {
+                answer(Topic.SPARED, host.name, new Facts(List.of("listening")));
+            } else {
+                host.boot();
+            }
+        }
+
+        private void takeDown(Machine host, Runnable stop) {
+            boolean mustServe =
+                    hasMajority(host.data) && clusters.get(host.data - 1).size() > 1 && !request.atOnce();
+            stop.run();
+            if (mustServe && !hasMajority(host.data)) {
+                throw new AssertionError("without " + host.name + " there is no majority: " + done);
+            }
+        }
+
+        private boolean hasPlannedMembers(Machine host) {
+            return clusters.get(host.data - 1).equals(Peers.parse(peers).nodes());
+        }
+
+        private void await(List<Machine> hosts) {
+            settle();
+            if (!hosts.stream().allMatch(host -> serves(host) && hasPlannedMembers(host))) {
+                throw new Exit(Plan.INCOMPLETE);
+            }
+        }
+
+        /** Like {@code muster tour spare}, this is content with one of two nodes. */
+        private void requireMajority(List<Machine> others) {
+            settle();
+            long healthy = others.stream()
+                    .filter(host -> serves(host) && hasPlannedMembers(host))
+                    .count();
+            if (!confirmsMajority || healthy < Math.min(peers.size() / 2 + 1, peers.size() - 1)) {
+                throw new Exit(Plan.INCOMPLETE);
+            }
+        }
+
+        private void changeMembers(Machine via, List<String> words) {
+            settle();
+            if (!hasMajority(via.data)) {
+                throw new Exit(Plan.INCOMPLETE);
+            }
+            Set<String> next = new TreeSet<>(clusters.get(via.data - 1));
+            if (!words.get(0).equals("add")) {
+                next.remove(words.get(1));
+            }
+            if (!words.get(0).equals("remove")) {
+                next.add(words.get(words.size() - 1));
+            }
+            long running = nodes.keySet().stream()
+                    .filter(host -> host.state == Host.State.LISTENING && next.contains(host.node))
+                    .count();
+            if (running <= next.size() / 2) {
+                throw new Exit(Plan.INCOMPLETE);
+            }
+            clusters.set(via.data - 1, next);
+        }
+    }
+}
