@@ -92,7 +92,7 @@ final class CatalogChanges {
         InstanceName key = service == null ? requested : service.key(requested.id());
         InstanceRecord current = service == null ? null : service.instance(key.id());
         long lease = LeaseChanges.resolveLease(draft, request.getLease());
-        Locks.checkNoPause(draft, key);
+        RestoredLocks.checkNoPause(draft, key);
         checkFence(
                 draft,
                 key,
@@ -104,7 +104,7 @@ final class CatalogChanges {
                     current.incarnation(),
                     draft.clockMillis() - current.toInstance().getRegisteredAtMillis());
         }
-        if (Locks.appliesTo(draft, key)) {
+        if (LockChanges.appliesTo(draft, key)) {
             LockChanges.checkRegistration(draft, key, request.getSupersedes());
         }
         byte[] normalized = instance.normalized(draft.rules());
@@ -232,7 +232,7 @@ final class CatalogChanges {
     private static long deregisterInstance(Draft draft, DeregisterRequest request) {
         InstanceName key = InstanceName.of(request.getKey());
         InstanceRecord current = requireInstance(draft, key, request.getIncarnation());
-        if (Locks.appliesTo(draft, key) && LockChanges.deregister(draft, current, request.getIncarnation())) {
+        if (LockChanges.appliesTo(draft, key) && LockChanges.deregister(draft, current, request.getIncarnation())) {
             return 0;
         }
         UndoRecord undo = draft.undoRecord(key, current);

@@ -82,7 +82,7 @@ final class KeyspaceChanges {
         Keyspace issued = open.issue(set);
         draft.keyspaces = draft.keyspaces.with(
                 settleOldest(issued, set.session(), draft.clockMillis()).summarise(Limits.MAX_LEDGER_RANGES));
-        emit(draft, EventType.EVENT_TYPE_KEYSET_ISSUED, "issued to " + TextRules.quote(set.owner()), issued, set);
+        emit(draft, EventType.EVENT_TYPE_KEYSET_ISSUED, "issued to " + Rejection.quote(set.owner()), issued, set);
         return CommandResult.of(Result.newBuilder()
                 .setNextKeySet(NextKeySetResponse.newBuilder()
                         .setHeader(draft.header())
@@ -105,7 +105,7 @@ final class KeyspaceChanges {
         }
         Keyspace rest = keyspace.returnKeys(set, first, draft.clockMillis());
         draft.keyspaces = draft.keyspaces.with(rest.summarise(Limits.MAX_LEDGER_RANGES));
-        draft.emit(EventType.EVENT_TYPE_KEYS_RETURNED, "returned unused by " + TextRules.quote(set.owner()))
+        draft.emit(EventType.EVENT_TYPE_KEYS_RETURNED, "returned unused by " + Rejection.quote(set.owner()))
                 .setKeyspace(keyspace.spec().name())
                 .setKeys(request.getKeys());
         return draft.response(Result.RETURN_KEYS_FIELD_NUMBER);

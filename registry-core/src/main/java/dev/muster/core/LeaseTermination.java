@@ -31,7 +31,7 @@ import java.util.List;
 record LeaseTermination(
         EventType sessionEvent, EventType leaseEvent, EventType instanceEvent, KeyStatus keySetStatus, String cause) {
     static LeaseTermination expiredSession(Session session, int ttlMillis) {
-        return expired("session " + session.id() + " of " + TextRules.quote(session.clientName())
+        return expired("session " + session.id() + " of " + Rejection.quote(session.clientName())
                 + " was not heard in its " + ttlMillis + " ms");
     }
 

@@ -48,7 +48,7 @@ final class LockChanges {
             String note = budget.allows(lock.name(), draft.clockMillis())
                     ? ""
                     : "; grants are frequent, so the next ones may be missing in this log";
-            String cause = "lock granted to " + TextRules.quote(request.getOwner()) + note;
+            String cause = "lock granted to " + Rejection.quote(request.getOwner()) + note;
             draft.emit(EventType.EVENT_TYPE_INSTANCE_REGISTERED, cause, key, instance, undo);
         } else {
             draft.changeWithoutEvent();
@@ -92,7 +92,7 @@ final class LockChanges {
 
     static CommandResult countDown(Draft draft, CountDownLock request) {
         draft.rules().rejectUnknownFields(request, "count_down_lock");
-        LockState lock = LockState.of(draft, request.getName());
+        LockState lock = stateOf(draft, request.getName());
         LockHold hold = lock.hold();
         if (hold == null || hold.incarnation() != request.getIncarnation()) {
             return CommandResult.EMPTY;
@@ -135,7 +135,7 @@ final class LockChanges {
 
     /** Rejects a registration that would make a second holder. Only the holder may register its instance again. */
     static void checkRegistration(Draft draft, InstanceName key, long supersedes) {
-        LockState lock = LockState.of(draft, key.service().service());
+        LockState lock = stateOf(draft, key.service().service());
         if (lock.hold() != null || (lock.hasHolder() && supersedes != lock.incarnation())) {
             throw lock.conflict(draft.clockMillis());
         }
@@ -146,7 +146,7 @@ final class LockChanges {
      * registered the instance itself, and names its incarnation.
      */
     static boolean deregister(Draft draft, InstanceRecord instance, long namedIncarnation) {
-        LockState lock = LockState.of(draft, instance.service().service());
+        LockState lock = stateOf(draft, instance.service().service());
         boolean releases = lock.hold() == null && namedIncarnation != 0;
         if (!releases) {
             takeAway(draft, lock, instance, false);
@@ -196,10 +196,19 @@ final class LockChanges {
     }
 
     private static LockState state(Draft draft, String name) {
-        return LockState.of(draft, ServiceName.lowerCase(name));
+        return stateOf(draft, ServiceName.lowerCase(name));
     }
 
     private static String identity(Draft draft) {
         return draft.command().getStamp().getIdentity();
+    }
+
+    /** Whether the rules of locks apply to the instance. */
+    static boolean appliesTo(Draft draft, InstanceName key) {
+        return Locks.isLock(key) && draft.base().featureLevel() >= Locks.FEATURE_LEVEL;
+    }
+
+    private static LockState stateOf(Draft draft, String name) {
+        return LockState.of(name, draft.catalog, draft.locks, draft.leases, draft.base());
     }
 }

@@ -35,11 +35,8 @@ public record LockState(
         return of(name, state.catalog(), state.locks(), state.leases(), state);
     }
 
-    static LockState of(Draft draft, String name) {
-        return of(name, draft.catalog, draft.locks, draft.leases, draft.base());
-    }
-
-    private static LockState of(String name, Catalog catalog, LockHolds holds, Leases leases, RegistryState state) {
+    /** Reads the lock from parts that a command has changed since {@code state}. */
+    public static LockState of(String name, Catalog catalog, LockHolds holds, Leases leases, RegistryState state) {
         Lease pause = leases.get(Locks.PAUSE_LEASE);
         return new LockState(
                 name, catalog.instance(Locks.key(name)), holds.get(name), pause == null ? 0 : pause.ttlMillis(), state);

@@ -10,17 +10,8 @@ import dev.muster.core.name.ServiceName;
 import dev.muster.v1.EventType;
 
 /**
- * The names of locks, and what a restore does to them from feature level 4 on. A lock is the instance {@code holder} of a service in
+ * The names of locks. A lock is the instance {@code holder} of a service in
  * the namespace {@code locks}.
- *
- * <p>A backup does not know who holds a lock now. So its locks end, and none is granted until the holders had time to notice the
- * restore. This pause is a lease that nobody renews. The leader measures it like any other: on its monotonic clock, and in full
- * again in each term. Stateless.
- *
- * <p>The clock of the state would jump with that of a new leader. The longest ttl in the backup is no measure for the
- * pause: later locks are unknown, and one long lock would block all. Its minimum of 3 s covers the difference between
- * two clocks. The refusal is CONFLICT, after which waiters of all releases try again; after UNAVAILABLE they would
- * leave a node that works.
  */
 public final class Locks {
     public static final String NAMESPACE = ServiceName.LOCKS_NAMESPACE;
@@ -32,11 +23,8 @@ public final class Locks {
     /** The metadata that describes the holder. */
     static final String OWNER = "owner";
 
-    /** The id of the lease that represents the pause. No revision is that high. */
+    /** The id of the lease that represents the pause after a restore. No revision is that high. */
     static final long PAUSE_LEASE = 1L << 48;
-
-    /** No principal can have this name, so no caller can revoke the lease or register under it. */
-    private static final String PAUSE_OWNER = "(restore)";
 
     private Locks() {}
 
@@ -49,45 +37,4 @@ public final class Locks {
         return key.service().namespace().equals(NAMESPACE) && key.id().equals(HOLDER);
     }
 
-    /** Whether the rules of locks apply to the instance. */
-    static boolean appliesTo(Draft draft, InstanceName key) {
-        return isLock(key) && draft.base().featureLevel() >= FEATURE_LEVEL;
-    }
-
-    /** Removes all locks. Returns their number. */
-    static int endAll(Draft draft) {
-        draft.locks = LockHolds.empty();
-        int locks = 0;
-        for (ServiceEntry service : draft.catalog.servicesAfter(NAMESPACE, "")) {
-            if (!service.namespace().equals(NAMESPACE)) {
-                break;
-            }
-            InstanceRecord holder = service.instance(HOLDER);
-            if (holder != null) {
-                draft.catalog = draft.catalog.without(holder.key(), draft.nextRevision());
-                locks++;
-            }
-        }
-        return locks;
-    }
-
-    /** Begins the pause. 0 stands for the default length. */
-    static void pause(Draft draft, int millis) {
-        int length = millis == 0 ? Limits.DEFAULT_LOCK_PAUSE_MILLIS : millis;
-        draft.leases = draft.leases.with(new Lease(PAUSE_LEASE, length, 0, 0, PAUSE_OWNER));
-        draft.emit(
-                        EventType.EVENT_TYPE_LEASE_GRANTED,
-                        "granted for " + length + " ms by the restore; no lock is granted until it expires")
-                .setLease(PAUSE_LEASE);
-    }
-
-    /** Rejects the registration of a lock during the pause. */
-    static void checkNoPause(Draft draft, InstanceName key) {
-        if (isLock(key)) {
-            Lease pause = draft.leases.get(PAUSE_LEASE);
-            if (pause != null) {
-                throw Rejection.locksPaused(key.service().service(), pause.ttlMillis());
-            }
-        }
-    }
 }

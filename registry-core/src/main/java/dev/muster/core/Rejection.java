@@ -17,6 +17,7 @@ import dev.muster.v1.Result;
  */
 public final class Rejection extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private static final int MAX_QUOTED_CHARS = 64;
 
     private final transient Error error;
 
@@ -54,7 +55,7 @@ public final class Rejection extends RuntimeException {
     }
 
     public static Rejection keyspaceNotFound(String name) {
-        return of(Reason.REASON_NOT_FOUND, "keyspace " + TextRules.quote(name) + " does not exist; create it first");
+        return of(Reason.REASON_NOT_FOUND, "keyspace " + quote(name) + " does not exist; create it first");
     }
 
     static Rejection keySetNotFound(String name, Uint128 first, Uint128 last) {
@@ -255,6 +256,22 @@ public final class Rejection extends RuntimeException {
     }
 
     private static String format(Object value) {
-        return value instanceof String text ? TextRules.quote(text) : String.valueOf(value);
+        return value instanceof String text ? quote(text) : String.valueOf(value);
+    }
+
+    /** Puts the value in quotes, shortens it, and escapes all characters that are not printable ASCII. */
+    static String quote(String value) {
+        StringBuilder quoted = new StringBuilder("\"");
+        for (int i = 0; i < Math.min(value.length(), MAX_QUOTED_CHARS); i++) {
+            char c = value.charAt(i);
+            if (c >= ' ' && c < 0x7f) {
+                quoted.append(c);
+            } else {
+                quoted.append("\\u");
+                String hex = Integer.toHexString(c);
+                quoted.append("0".repeat(4 - hex.length())).append(hex);
+            }
+        }
+        return quoted.append(value.length() > MAX_QUOTED_CHARS ? "...\"" : "\"").toString();
     }
 }

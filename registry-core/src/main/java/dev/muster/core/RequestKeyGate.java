@@ -32,7 +32,7 @@ final class RequestKeyGate {
         if (known.digest() != command.getDigest()) {
             throw Rejection.of(
                     Reason.REASON_CONFLICT,
-                    "request key " + TextRules.quote(command.getRequestKey())
+                    "request key " + Rejection.quote(command.getRequestKey())
                             + " was used for another request (expected: the same request, or a new key); nothing was"
                             + " executed");
         }

@@ -37,11 +37,11 @@ final class Restoration {
         if (base.featureLevel() < 4) {
             draft.emit(EventType.EVENT_TYPE_RESTORED, cause);
         } else {
-            int locks = Locks.endAll(draft);
+            int locks = RestoredLocks.endAll(draft);
             endUnusedLeases(draft);
             Renumbering.apply(draft);
             draft.emit(EventType.EVENT_TYPE_RESTORED, cause + "; locks: " + locks + clockWarning(base, timeMillis));
-            Locks.pause(draft, genesis.getLockPauseMillis());
+            RestoredLocks.pause(draft, genesis.getLockPauseMillis());
         }
         KeyspaceChanges.allSessionsEnded(draft, "their session ended with its epoch");
     }

@@ -31,7 +31,7 @@ final class SessionChanges {
                                 draft.command().getStamp().getIdentity()),
                         request.getGeneration())
                 .withLease(id));
-        draft.emit(EventType.EVENT_TYPE_SESSION_OPENED, "opened by " + TextRules.quote(request.getClientName()))
+        draft.emit(EventType.EVENT_TYPE_SESSION_OPENED, "opened by " + Rejection.quote(request.getClientName()))
                 .setSession(id)
                 .setLease(id);
         return LeaseChanges.grantResult(draft, lease);

@@ -11,7 +11,6 @@ import dev.muster.core.name.ServiceName;
  * command on every node. Stateless, thus thread-safe.
  */
 final class TextRules {
-    private static final int MAX_QUOTED_CHARS = 64;
     private static final String ID_MARKS = "._-:#@%+";
 
     private TextRules() {}
@@ -88,22 +87,6 @@ final class TextRules {
         if (isUnspecified(value)) {
             throw Rejection.invalid(field, value, "an address that callers can reach, not the unspecified one");
         }
-    }
-
-    /** Puts the value in quotes, shortens it, and escapes all characters that are not printable ASCII. */
-    static String quote(String value) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (int i = 0; i < Math.min(value.length(), MAX_QUOTED_CHARS); i++) {
-            char c = value.charAt(i);
-            if (c >= ' ' && c < 0x7f) {
-                quoted.append(c);
-            } else {
-                quoted.append("\\u");
-                String hex = Integer.toHexString(c);
-                quoted.append("0".repeat(4 - hex.length())).append(hex);
-            }
-        }
-        return quoted.append(value.length() > MAX_QUOTED_CHARS ? "...\"" : "\"").toString();
     }
 
     /** Whether the value is "*", a name, or the start of a name followed by "*". */
