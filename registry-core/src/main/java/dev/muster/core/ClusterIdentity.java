@@ -10,7 +10,7 @@ import dev.muster.internal.v1.Settings;
  * @param clusterId empty before the first command
  * @param epochId the random id of the epoch: the history since the cluster was created or restored
  * @param epochOrdinal the number of the epoch; see {@link EpochPosition}
- * @param settings the settings that {@link Registry#apply} uses
+ * @param settings the settings that {@code Registry#apply} uses
  * @param fingerprint of all other components
  */
 record ClusterIdentity(String clusterId, long epochId, long epochOrdinal, Settings settings, long fingerprint) {

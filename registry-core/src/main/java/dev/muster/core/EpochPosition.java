@@ -43,7 +43,7 @@ public record EpochPosition(long ordinal, long revision) {
     }
 
     /** Empty if the time is out of range, or earlier than the epoch of the backup by more than right clocks can differ. */
-    static Optional<EpochPosition> byClock(RegistryState backup, long timeMillis) {
+    public static Optional<EpochPosition> byClock(RegistryState backup, long timeMillis) {
         EpochPosition last = of(backup);
         EpochPosition now = at(timeMillis);
         if (now.ordinal < 2 || now.ordinal > MAX_ORDINAL) {

@@ -21,10 +21,10 @@ public final class Locks {
     public static final int FEATURE_LEVEL = 4;
 
     /** The metadata that describes the holder. */
-    static final String OWNER = "owner";
+    public static final String OWNER = "owner";
 
     /** The id of the lease that represents the pause after a restore. No revision is that high. */
-    static final long PAUSE_LEASE = 1L << 48;
+    public static final long PAUSE_LEASE = 1L << 48;
 
     private Locks() {}
 

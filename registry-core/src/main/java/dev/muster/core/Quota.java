@@ -7,7 +7,7 @@ import dev.muster.core.hash.Fingerprint;
  * The limit for the memory of the state. It is part of the state from feature level 5 on, and is compared with {@link
  * RegistryState#usedBytes}, an estimate that is equal on all nodes. The core never reads the size of a heap. Immutable.
  *
- * <p>Above the quota is a reserve of an eighth of it, see {@link QuotaGate}. Events and tombstones do not count as use, because a removal
+ * <p>Above the quota is a reserve of an eighth of it, see {@code QuotaGate}. Events and tombstones do not count as use, because a removal
  * would otherwise free nothing. They are forgotten earlier instead. So the whole state takes at most 1.25 times the quota,
  * plus the stored results of writes that are always admitted. Only their number is bounded.
  *
@@ -33,7 +33,7 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
     private static final int HISTORY_DIVISOR = 16;
 
     /** Returns the quota that an operator sets while the state uses {@code usedBytes}. */
-    static Quota ofOperator(long bytes, long usedBytes) {
+    public static Quota ofOperator(long bytes, long usedBytes) {
         return new Quota(bytes, Math.max(bytes, usedBytes), true);
     }
 
@@ -60,17 +60,17 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
     }
 
     /** The use at which the reserve is exhausted. */
-    long reserveEnd() {
+    public long reserveEnd() {
         return reserveFrom + reserveBytes();
     }
 
     /** How much the newest events may take. */
-    long eventBytes() {
+    public long eventBytes() {
         return isNone() ? Long.MAX_VALUE : bytes / HISTORY_DIVISOR;
     }
 
     /** How much the tombstones may take: a fixed share, and the part of the quota that is not used. */
-    long tombstoneBytes(long usedBytes) {
+    public long tombstoneBytes(long usedBytes) {
         return isNone() ? Long.MAX_VALUE : bytes / HISTORY_DIVISOR + Math.max(0, bytes - usedBytes);
     }
 

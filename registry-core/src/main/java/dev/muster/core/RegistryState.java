@@ -17,7 +17,7 @@ import dev.muster.v1.Header;
 /**
  * The complete state of the registry at one log index.
  *
- * <p>A state is created from the previous one by {@link Registry#apply}, or read from a snapshot. Two nodes that
+ * <p>A state is created from the previous one by {@code Registry#apply}, or read from a snapshot. Two nodes that
  * applied the same commands have equal states. Immutable over persistent maps, thus thread-safe: a reader can use a
  * state while newer ones are created.
  */
@@ -87,7 +87,7 @@ public final class RegistryState {
         return identity.epochOrdinal();
     }
 
-    /** The settings that {@link Registry#apply} uses. */
+    /** The settings that {@code Registry#apply} uses. */
     public Settings settings() {
         return identity.settings();
     }
@@ -174,7 +174,7 @@ public final class RegistryState {
         return usedBytes(catalog, leases, sessions, keyspaces, pairs, access, results, locks);
     }
 
-    static long usedBytes(
+    public static long usedBytes(
             Catalog catalog,
             Leases leases,
             Sessions sessions,
@@ -245,7 +245,7 @@ public final class RegistryState {
         return header(revision, ageMillis);
     }
 
-    Header header(long revision, long ageMillis) {
+    public Header header(long revision, long ageMillis) {
         return Header.newBuilder()
                 .setEpochId(epochId())
                 .setEpochOrdinal(epochOrdinal())
@@ -391,7 +391,7 @@ public final class RegistryState {
         }
 
         /** Sets a new revision, which the new state creates. The state hash is then the hash of its content. */
-        Builder newRevision(long revision) {
+        public Builder newRevision(long revision) {
             this.revision = revision;
             this.createsRevision = true;
             return this;

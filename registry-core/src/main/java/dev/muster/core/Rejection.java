@@ -58,7 +58,7 @@ public final class Rejection extends RuntimeException {
         return of(Reason.REASON_NOT_FOUND, "keyspace " + quote(name) + " does not exist; create it first");
     }
 
-    static Rejection keySetNotFound(String name, Uint128 first, Uint128 last) {
+    public static Rejection keySetNotFound(String name, Uint128 first, Uint128 last) {
         return of(
                 Reason.REASON_NOT_FOUND,
                 "keyspace " + name + ": " + first + " to " + last
@@ -66,34 +66,34 @@ public final class Rejection extends RuntimeException {
                         + " number)");
     }
 
-    static Rejection keyspaceConflict(KeyspaceSpec existing) {
+    public static Rejection keyspaceConflict(KeyspaceSpec existing) {
         return of(
                 Reason.REASON_CONFLICT,
                 "keyspace " + existing.name() + " exists with width " + existing.width() + ", start " + existing.start()
                         + ", max " + existing.max() + " (expected: the same, or another name)");
     }
 
-    static Rejection keyspaceClosed(String name) {
+    public static Rejection keyspaceClosed(String name) {
         return of(
                 Reason.REASON_CLOSED,
                 "keyspace " + name + " was closed by a restore: nobody knows which numbers were handed out after the"
                         + " backup; an operator has to say where to go on, with 'muster keys resume'");
     }
 
-    static Rejection keyspaceOpen(String name) {
+    public static Rejection keyspaceOpen(String name) {
         return of(
                 Reason.REASON_CONFLICT,
                 "keyspace " + name + " is not closed; nothing is to be resumed, and nothing was changed");
     }
 
-    static Rejection exhausted(String name, Uint128 left, int size) {
+    public static Rejection exhausted(String name, Uint128 left, int size) {
         return of(
                 Reason.REASON_EXHAUSTED,
                 "keyspace " + name + " has " + left + " numbers left (asked for: " + size
                         + "); it never begins again; ask for fewer, or use another one");
     }
 
-    static Rejection fenced(InstanceName key, long supersedes, long known) {
+    public static Rejection fenced(InstanceName key, long supersedes, long known) {
         return withIncarnation(
                 Reason.REASON_FENCED,
                 "instance " + key + ": incarnation " + known + " is newer than the superseded one, "
@@ -101,7 +101,7 @@ public final class Rejection extends RuntimeException {
                 known);
     }
 
-    static Rejection incarnationConflict(InstanceName key, long expected, long registered) {
+    public static Rejection incarnationConflict(InstanceName key, long expected, long registered) {
         return withIncarnation(
                 Reason.REASON_CONFLICT,
                 "instance " + key + ": incarnation is " + registered + " (expected: " + Long.toUnsignedString(expected)
@@ -110,7 +110,7 @@ public final class Rejection extends RuntimeException {
     }
 
     /** The request allows no registered instance. {@code ageMillis} is the time since its registration. */
-    static Rejection alreadyRegistered(InstanceName key, long registered, long ageMillis) {
+    public static Rejection alreadyRegistered(InstanceName key, long registered, long ageMillis) {
         return withIncarnation(
                 Reason.REASON_CONFLICT,
                 "instance " + key + ": incarnation " + registered + " has been registered for " + ageMillis / 1_000
@@ -119,7 +119,7 @@ public final class Rejection extends RuntimeException {
     }
 
     /** A conflict, because a holder from before the restore may have the lock. Waiting clients try again after it. */
-    static Rejection locksPaused(String lock, int pauseMillis) {
+    public static Rejection locksPaused(String lock, int pauseMillis) {
         return of(
                 Reason.REASON_CONFLICT,
                 "lock " + lock + ": no lock is granted in the first " + (pauseMillis + 999) / 1_000
@@ -131,11 +131,11 @@ public final class Rejection extends RuntimeException {
         return withIncarnation(Reason.REASON_CONFLICT, "lock " + lock + ": " + cause, incarnation);
     }
 
-    static Rejection lockNotFound(String lock, String cause) {
+    public static Rejection lockNotFound(String lock, String cause) {
         return of(Reason.REASON_NOT_FOUND, "lock " + lock + ": " + cause);
     }
 
-    static Rejection revisionConflict(InstanceName key, long expected, long modified, long registered) {
+    public static Rejection revisionConflict(InstanceName key, long expected, long modified, long registered) {
         return withIncarnation(
                 Reason.REASON_CONFLICT,
                 "instance " + key + ": last modified at revision " + modified + " (expected: "
@@ -151,14 +151,14 @@ public final class Rejection extends RuntimeException {
                         + " never existed or ended; nothing was executed; open a new one");
     }
 
-    static Rejection staleGeneration(long generation, long newest) {
+    public static Rejection staleGeneration(long generation, long newest) {
         return of(
                 Reason.REASON_STALE_GENERATION,
                 "generation: " + Long.toUnsignedString(generation) + " (expected: at least "
                         + Long.toUnsignedString(newest) + "); a newer stream speaks for the session");
     }
 
-    static Rejection outOfSequence(long sequence, long lowest, long next) {
+    public static Rejection outOfSequence(long sequence, long lowest, long next) {
         return of(
                 Reason.REASON_OUT_OF_SEQUENCE,
                 "sequence: " + Long.toUnsignedString(sequence) + " (expected: " + next + " for a new write, " + lowest
@@ -178,12 +178,12 @@ public final class Rejection extends RuntimeException {
         return limit(bound, value, "remove what is not needed, or raise the bound");
     }
 
-    static Rejection limit(String bound, long value, String advice) {
+    public static Rejection limit(String bound, long value, String advice) {
         return of(Reason.REASON_LIMIT, bound + ": " + value + " is reached; " + advice);
     }
 
     /** The memory quota is exhausted, and with {@code reserve} also the part of the reserve that the request may use. */
-    static Rejection quota(Quota quota, long usedBytes, boolean reserve) {
+    public static Rejection quota(Quota quota, long usedBytes, boolean reserve) {
         return new Rejection(Error.newBuilder()
                 .setReason(Reason.REASON_LIMIT)
                 .setQuota(Quota.NAME)
@@ -194,33 +194,33 @@ public final class Rejection extends RuntimeException {
                 .build());
     }
 
-    static Rejection noRoomForResult() {
+    public static Rejection noRoomForResult() {
         return of(
                 Reason.REASON_UNAVAILABLE,
                 "the memory quota has no room for a further result of this session; nothing was executed; acknowledge"
                         + " the replies that arrived, then send it again");
     }
 
-    static Rejection pairOpen(OpenPair open) {
+    public static Rejection pairOpen(OpenPair open) {
         return of(
                 Reason.REASON_CONFLICT,
                 "pair " + open.name() + " is open since event " + open.beforeSequence()
                         + " (expected: one that is not); tell its AFTER first, or use another id");
     }
 
-    static Rejection pairNotOpen(OpenPair.Name name) {
+    public static Rejection pairNotOpen(OpenPair.Name name) {
         return of(
                 Reason.REASON_NOT_FOUND,
                 "pair " + name + " is not open; its BEFORE never came, or the pair was closed or interrupted: see the"
                         + " log");
     }
 
-    static Rejection notCreated() {
+    public static Rejection notCreated() {
         return of(
                 Reason.REASON_STALE_TERM, "the cluster is not created yet; nothing was executed; wait for its leader");
     }
 
-    static Rejection staleTerm(long term, String expected) {
+    public static Rejection staleTerm(long term, String expected) {
         return of(
                 Reason.REASON_STALE_TERM,
                 "term: " + Long.toUnsignedString(term) + " (expected: " + expected
@@ -228,13 +228,13 @@ public final class Rejection extends RuntimeException {
     }
 
     /** The active feature level does not support this. */
-    static Rejection unsupported(String what, int featureLevel) {
+    public static Rejection unsupported(String what, int featureLevel) {
         return of(
                 Reason.REASON_UNSUPPORTED,
                 what + " is not known here (expected: at most feature level " + featureLevel + ")");
     }
 
-    static Rejection internal(RuntimeException defect) {
+    public static Rejection internal(RuntimeException defect) {
         return of(
                 Reason.REASON_INTERNAL,
                 "a defect of the registry, nothing was executed: "
@@ -242,7 +242,7 @@ public final class Rejection extends RuntimeException {
     }
 
     /** Returns the same rejection for a part of a request, which the message names first. */
-    Rejection withPrefix(String part) {
+    public Rejection withPrefix(String part) {
         return new Rejection(
                 error.toBuilder().setMessage(part + ": " + error.getMessage()).build());
     }
@@ -260,7 +260,7 @@ public final class Rejection extends RuntimeException {
     }
 
     /** Puts the value in quotes, shortens it, and escapes all characters that are not printable ASCII. */
-    static String quote(String value) {
+    public static String quote(String value) {
         StringBuilder quoted = new StringBuilder("\"");
         for (int i = 0; i < Math.min(value.length(), MAX_QUOTED_CHARS); i++) {
             char c = value.charAt(i);

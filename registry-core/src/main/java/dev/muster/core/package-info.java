@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The registry as a pure function: it maps a state and a command to the next state, a result and events. This package
- * and its subpackages use no clock, thread, file, network or randomness. Start with {@link dev.muster.core.Registry}.
+ * and its subpackages use no clock, thread, file, network or randomness. This package has the state and its limits;
+ * {@link dev.muster.core.apply.Registry} changes the state.
  */
 @NullMarked
 package dev.muster.core;

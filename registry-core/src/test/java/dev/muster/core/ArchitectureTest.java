@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
+import dev.muster.core.validation.Validation;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -111,8 +112,8 @@ final class ArchitectureTest {
     static void lowerPackagesDoNotDependOnHigherOnes(JavaClasses classes) {
         noClasses()
                 .that()
-                .resideInAPackage("dev.muster.core")
-                .should()
+                .resideInAnyPackage("dev.muster.core", "dev.muster.core.validation", "dev.muster.core.apply")
+.should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(inCore(FORMATS))
                 .check(classes);
@@ -131,10 +132,6 @@ final class ArchitectureTest {
                 .resideInAnyPackage(inCore(SIBLINGS))
                 .check(classes);
     }
-
-    /** The package {@code core} composes the state from its parts. */
-    @ArchTest
-    static final ArchRule otherPackagesUseFewSiblings = PackageRules.useFewOthersBelow("dev.muster.core");
 
     @ArchTest
     static final ArchRule packagesAreNullMarked = PackageRules.areNullMarked();

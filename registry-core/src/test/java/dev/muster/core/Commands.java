@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
+import dev.muster.core.apply.Registry;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;

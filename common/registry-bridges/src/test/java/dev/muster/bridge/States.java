@@ -2,7 +2,7 @@
 package dev.muster.bridge;
 
 import com.google.protobuf.Message;
-import dev.muster.core.AccessGate;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;

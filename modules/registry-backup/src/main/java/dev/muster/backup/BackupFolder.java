@@ -2,7 +2,7 @@
 package dev.muster.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.muster.core.Registry;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.muster.client.Member;
 import dev.muster.core.Limits;
-import dev.muster.core.Registry;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.internal.v1.Command;

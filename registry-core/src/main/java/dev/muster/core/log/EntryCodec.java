@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.muster.core.EncodedCommands;
+import dev.muster.core.apply.EncodedCommands;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.internal.v1.Command;

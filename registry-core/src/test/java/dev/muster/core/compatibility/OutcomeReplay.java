@@ -3,9 +3,9 @@ package dev.muster.core.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.core.EntryOutcome;
-import dev.muster.core.Outcome;
-import dev.muster.core.Registry;
+import dev.muster.core.apply.EntryOutcome;
+import dev.muster.core.apply.Outcome;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
 import dev.muster.core.compatibility.RecordedOutcomes.Checksum;
 import dev.muster.core.event.EventRecord;

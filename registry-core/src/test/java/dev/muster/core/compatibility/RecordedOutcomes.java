@@ -2,7 +2,7 @@
 package dev.muster.core.compatibility;
 
 import com.google.protobuf.ByteString;
-import dev.muster.core.Outcome;
+import dev.muster.core.apply.Outcome;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.hash.Fingerprint;
 import java.io.DataInputStream;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.muster.core.Commands;
 import dev.muster.core.Limits;
-import dev.muster.core.Registry;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.internal.v1.Command;

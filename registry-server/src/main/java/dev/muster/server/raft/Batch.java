@@ -2,8 +2,8 @@
 package dev.muster.server.raft;
 
 import com.google.protobuf.ByteString;
-import dev.muster.core.CommandResult;
-import dev.muster.core.EntryOutcome;
+import dev.muster.core.apply.CommandResult;
+import dev.muster.core.apply.EntryOutcome;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.replica.ReplicaException;
 import java.util.List;

@@ -2,7 +2,7 @@
 package dev.muster.server.raft;
 
 import dev.muster.core.Quota;
-import dev.muster.core.Registry;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.Error;

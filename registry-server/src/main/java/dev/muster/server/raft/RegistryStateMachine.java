@@ -2,10 +2,10 @@
 package dev.muster.server.raft;
 
 import com.google.protobuf.UnsafeByteOperations;
-import dev.muster.core.EntryOutcome;
+import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
-import dev.muster.core.UnknownLevelException;
+import dev.muster.core.apply.UnknownLevelException;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;
@@ -45,7 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machine of the Raft group: applies committed log entries with {@link dev.muster.core.Registry#apply} and
+ * The state machine of the Raft group: applies committed log entries with {@link dev.muster.core.apply.Registry#apply} and
  * publishes the new state. The core decides the effect of an entry. Workarounds for faults of Ratis are in other
  * classes.
  *

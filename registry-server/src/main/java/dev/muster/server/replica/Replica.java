@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.replica;
 
-import dev.muster.core.CommandResult;
+import dev.muster.core.apply.CommandResult;
 import dev.muster.core.RegistryState;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.Result;
 import java.util.List;

@@ -13,7 +13,7 @@
  *   <li>{@link dev.muster.server.rpc.access.AccessInterceptor} checks the permission of the caller.
  *   <li>The service, in the package {@code rpc.service}, validates the request. It answers a read from the state of this
  *       node, and submits a write to the replicated log.
- *   <li>Each node applies the write. {@link dev.muster.core.Registry#apply} validates it and checks the permission again,
+ *   <li>Each node applies the write. {@link dev.muster.core.apply.Registry#apply} validates it and checks the permission again,
  *       because the state may have changed since then.
  *   <li>The result goes back to the caller: a response, or an error as a gRPC status ({@link
  *       dev.muster.server.replica.Statuses}).

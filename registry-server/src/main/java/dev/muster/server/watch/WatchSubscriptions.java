@@ -6,7 +6,7 @@ import dev.muster.answer.Payload;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.task.EventLoop;
 import dev.muster.v1.Error;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.muster.core.CommandResult;
+import dev.muster.core.apply.CommandResult;
 import dev.muster.core.Limits;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;

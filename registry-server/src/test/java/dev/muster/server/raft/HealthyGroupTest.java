@@ -6,7 +6,7 @@ import static dev.muster.server.raft.Outcomes.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.core.CommandResult;
+import dev.muster.core.apply.CommandResult;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;

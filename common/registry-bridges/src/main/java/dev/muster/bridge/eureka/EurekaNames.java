@@ -3,7 +3,7 @@ package dev.muster.bridge.eureka;
 
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;

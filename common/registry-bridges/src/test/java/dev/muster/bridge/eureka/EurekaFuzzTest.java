@@ -10,7 +10,7 @@ import dev.muster.bridge.TextRequest;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.support.fuzz.Fuzz;

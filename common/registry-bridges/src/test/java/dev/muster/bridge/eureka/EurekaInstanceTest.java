@@ -9,7 +9,7 @@ import com.google.gson.JsonParser;
 import dev.muster.bridge.States;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.Instance;

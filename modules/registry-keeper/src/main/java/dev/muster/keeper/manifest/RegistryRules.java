@@ -3,7 +3,7 @@ package dev.muster.keeper.manifest;
 
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.keeper.manifest.Manifest.Address;
 import dev.muster.keeper.manifest.Manifest.Listing;
 import dev.muster.v1.Endpoint;

@@ -7,7 +7,7 @@ import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckResult;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.v1.Instance;
 import dev.muster.v1.RegisterRequest;
 import java.util.Optional;

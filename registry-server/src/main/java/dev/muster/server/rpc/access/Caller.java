@@ -3,7 +3,7 @@ package dev.muster.server.rpc.access;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.muster.core.AccessGate;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.core.access.AccessControl;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.backup.BackupFolders;

@@ -2,7 +2,7 @@
 package dev.muster.server.rpc.access;
 
 import com.google.protobuf.Message;
-import dev.muster.core.AccessGate;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.core.access.AccessControl;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.ListServicesRequest;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.fleet;
 
-import dev.muster.core.FleetValidation;
+import dev.muster.core.validation.FleetValidation;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.fleet.Fleet;
 import dev.muster.server.fleet.FleetSummary;

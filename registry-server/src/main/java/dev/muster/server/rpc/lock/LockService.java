@@ -2,7 +2,7 @@
 package dev.muster.server.rpc.lock;
 
 import dev.muster.core.Locks;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.lock.LockTable;

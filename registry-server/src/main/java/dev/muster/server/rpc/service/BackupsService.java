@@ -3,7 +3,7 @@ package dev.muster.server.rpc.service;
 
 import dev.muster.answer.MemoryBudget;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.server.backup.ChunkedOutput;
 import dev.muster.server.backup.EntryTail;

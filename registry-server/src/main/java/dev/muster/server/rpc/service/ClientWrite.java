@@ -4,7 +4,7 @@ package dev.muster.server.rpc.service;
 import com.google.protobuf.Message;
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.internal.v1.Command;

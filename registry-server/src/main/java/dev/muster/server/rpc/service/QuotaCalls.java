@@ -4,7 +4,7 @@ package dev.muster.server.rpc.service;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.SetQuota;
 import dev.muster.internal.v1.Stamp;

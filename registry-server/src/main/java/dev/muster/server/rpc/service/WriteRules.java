@@ -3,7 +3,7 @@ package dev.muster.server.rpc.service;
 
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.server.replica.Replica;
 import dev.muster.v1.Reason;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.replica.Replica;

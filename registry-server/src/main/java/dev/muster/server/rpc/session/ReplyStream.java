@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.session;
 
-import dev.muster.core.CommandResult;
+import dev.muster.core.apply.CommandResult;
 import dev.muster.encoded.v1.EncodedServerFrame;
 import dev.muster.server.replica.Statuses;
 import dev.muster.v1.Error;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.session;
 
-import dev.muster.core.AccessGate;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.session.Session;
 import dev.muster.internal.v1.Command;

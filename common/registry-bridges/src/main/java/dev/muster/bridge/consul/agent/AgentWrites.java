@@ -6,7 +6,7 @@ import dev.muster.bridge.consul.CheckStatus;
 import dev.muster.bridge.consul.ConsulEntry;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.GrantLeaseRequest;

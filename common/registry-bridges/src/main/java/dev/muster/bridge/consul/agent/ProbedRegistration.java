@@ -7,7 +7,7 @@ import dev.muster.config.check.CheckResult;
 import dev.muster.config.check.Checkers;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
-import dev.muster.core.Validation;
+import dev.muster.core.validation.Validation;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Reason;

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.RegistryState;
+import dev.muster.core.Limits;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.muster.core.event.EventRecord;
+import dev.muster.core.wire.WireWriter;
+import dev.muster.internal.v1.Command;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** The outcomes of all commands of a log entry, applied one after the other. Immutable. */
+public final class EntryOutcome {
+    private final RegistryState state;
+    private final List<CommandResult> results;
+    private final List<EventRecord> events;
+
+    private EntryOutcome(RegistryState state, List<CommandResult> results, List<EventRecord> events) {
+        this.state = state;
+        this.results = results;
+        this.events = Collections.unmodifiableList(events);
+    }
+
+    /**
+     * Applies the commands to the state.
+     *
+     * @throws IOException if a command is unreadable, or the number of commands is wrong
+     * @throws UnknownLevelException if a command activates a feature level that this version does not support
+     */
+    public static EntryOutcome of(RegistryState initial, EncodedCommands commands) throws IOException {
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(
+                        commands.bytes, commands.from, commands.to - commands.from)
+                .newCodedInput();
+        in.enableAliasing(true);
+        WireWriter writer = new WireWriter();
+        RegistryState state = initial;
+        List<CommandResult> results = new ArrayList<>(commands.count);
+        List<EventRecord> events = new ArrayList<>(commands.count);
+        for (int i = 0; i < commands.count; i++) {
+            Command command = read(in);
+            int level = command.getRaiseFeatureLevel().getLevel();
+            if (level > Limits.FEATURE_LEVEL) {
+                throw new UnknownLevelException(level);
+            }
+            Outcome outcome = Registry.apply(state, command, writer);
+            state = outcome.state();
+            results.add(outcome.commandResult());
+            events.addAll(outcome.events());
+        }
+        if (!in.isAtEnd()) {
+            throw new InvalidProtocolBufferException("more bytes than " + commands.count + " commands");
+        }
+        return new EntryOutcome(state, results, events);
+    }
+
+    /** Reads the next command. Its fields with bytes refer to the entry, unless the state keeps them. */
+    private static Command read(CodedInputStream in) throws IOException {
+        Command command = in.readMessage(Command.parser(), ExtensionRegistryLite.getEmptyRegistry());
+        // The hash of a token would keep the whole entry in memory. The catalog copies instances itself.
+        return command.hasChangeAccess() ? Command.parseFrom(command.toByteArray()) : command;
+    }
+
+    public RegistryState state() {
+        return state;
+    }
+
+    /** The events of all commands in their order. */
+    public List<EventRecord> events() {
+        return events;
+    }
+
+    /** The result of the command at this index, which may be a rejection. */
+    public CommandResult result(int index) {
+        return results.get(index);
+    }
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.event.EventRecord;
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.wire.WireWriter;
+import dev.muster.v1.Event;
+import dev.muster.v1.EventType;
+import dev.muster.v1.Failover;
+import dev.muster.v1.InstanceKey;
+import dev.muster.v1.NumberRange;
+import dev.muster.v1.Pair;
+import dev.muster.v1.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An {@link Event} that a command emits. Each change has at least one, so it is encoded without creating the message. Not
+ * thread-safe.
+ */
+final class EventDraft {
+    private final EventType type;
+    private final String cause;
+    private String actor;
+    private @Nullable InstanceName key;
+    private long incarnation;
+    private long lease;
+    private long session;
+    private long term;
+    private String keyspace = "";
+    private @Nullable NumberRange keys;
+    private int status;
+    private String kind = "";
+    private @Nullable UndoRecord past;
+    private @Nullable Failover failover;
+    private @Nullable Pair pair;
+
+    EventDraft(EventType type, String cause, String actor, long session) {
+        this.type = type;
+        this.cause = cause;
+        this.actor = actor;
+        this.session = session;
+    }
+
+    EventDraft setActor(String actor) {
+        this.actor = actor;
+        return this;
+    }
+
+    EventDraft setKey(InstanceName key) {
+        this.key = key;
+        return this;
+    }
+
+    EventDraft setIncarnation(long incarnation) {
+        this.incarnation = incarnation;
+        return this;
+    }
+
+    EventDraft setLease(long lease) {
+        this.lease = lease;
+        return this;
+    }
+
+    EventDraft setSession(long session) {
+        this.session = session;
+        return this;
+    }
+
+    EventDraft setTerm(long term) {
+        this.term = term;
+        return this;
+    }
+
+    EventDraft setKeyspace(String keyspace) {
+        this.keyspace = keyspace;
+        return this;
+    }
+
+    EventDraft setKeys(NumberRange keys) {
+        this.keys = keys;
+        return this;
+    }
+
+    EventDraft setStatus(Status status) {
+        this.status = status.getNumber();
+        return this;
+    }
+
+    EventDraft setKind(String kind) {
+        this.kind = kind;
+        return this;
+    }
+
+    EventDraft setPast(UndoRecord past) {
+        this.past = past;
+        return this;
+    }
+
+    EventDraft setFailover(Failover failover) {
+        this.failover = failover;
+        return this;
+    }
+
+    EventDraft setPair(Pair pair) {
+        this.pair = pair;
+        return this;
+    }
+
+    /** Encodes the event at its position in the event log. */
+    EventRecord toRecord(long sequence, long revision, long timeMillis, WireWriter out) {
+        out.clear();
+        out.message(Event.PAIR_FIELD_NUMBER, pair);
+        out.message(Event.FAILOVER_FIELD_NUMBER, failover);
+        if (past != null) {
+            past.writeTo(out);
+        }
+        out.text(Event.KIND_FIELD_NUMBER, kind);
+        out.number(Event.STATUS_FIELD_NUMBER, status);
+        out.message(Event.KEYS_FIELD_NUMBER, keys);
+        out.text(Event.KEYSPACE_FIELD_NUMBER, keyspace);
+        out.number(Event.TERM_FIELD_NUMBER, term);
+        out.number(Event.SESSION_FIELD_NUMBER, session);
+        out.number(Event.LEASE_FIELD_NUMBER, lease);
+        out.number(Event.INCARNATION_FIELD_NUMBER, incarnation);
+        if (key != null) {
+            writeKey(key, out);
+        }
+        out.text(Event.ACTOR_FIELD_NUMBER, actor);
+        out.text(Event.CAUSE_FIELD_NUMBER, cause);
+        out.number(Event.TYPE_FIELD_NUMBER, type.getNumber());
+        out.number(Event.TIME_MILLIS_FIELD_NUMBER, timeMillis);
+        out.number(Event.REVISION_FIELD_NUMBER, revision);
+        out.number(Event.SEQUENCE_FIELD_NUMBER, sequence);
+        return new EventRecord(sequence, timeMillis, type.getNumber(), lease, session, out.toByteArray());
+    }
+
+    private static void writeKey(InstanceName key, WireWriter out) {
+        int before = out.size();
+        out.text(InstanceKey.ID_FIELD_NUMBER, key.id());
+        out.text(InstanceKey.SERVICE_FIELD_NUMBER, key.service().service());
+        out.text(InstanceKey.NAMESPACE_FIELD_NUMBER, key.service().namespace());
+        out.endMessage(Event.KEY_FIELD_NUMBER, before);
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.catalog.ExpiryBudget;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.lease.Lease;
+import dev.muster.core.name.ServiceName;
+import dev.muster.core.session.Session;
+import dev.muster.internal.v1.Settings;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether an expired lease may end now.
+ *
+ * <p>If many leases of one service expire at the same time, a fault of the network or of the registry is more likely
+ * than a fault of the instances. Therefore each service has an expiry budget: within a time window, only a percentage
+ * of its leased instances may expire. The percentage refers to the number of leased instances at the first expiry of
+ * the window. A lease that would exceed the budget is held: its instances stay registered, and operators can see that
+ * the lease is held.
+ *
+ * <p>Used for one lease and one {@link Draft}. Not thread-safe.
+ */
+final class ExpiryPolicy {
+    private final Draft draft;
+    private final Map<ServiceName, Integer> expiringInstances = new TreeMap<>();
+
+    private ExpiryPolicy(Draft draft) {
+        this.draft = draft;
+    }
+
+    /**
+     * Creates the policy for the lease. The lease of a session itself is decided together with all other leases of the
+     * session.
+     */
+    static ExpiryPolicy forLease(Draft draft, Lease lease) {
+        ExpiryPolicy policy = new ExpiryPolicy(draft);
+        Session session = lease.isSessionLease() ? draft.sessions.get(lease.session()) : null;
+        if (session == null) {
+            policy.addInstances(lease.id());
+        } else {
+            session.leases().forEach(policy::addInstances);
+        }
+        return policy;
+    }
+
+    /** Describes the first budget that would be exceeded; empty if there is none. */
+    String exceededBudget() {
+        Settings settings = draft.settings();
+        for (Map.Entry<ServiceName, Integer> expiring : expiringInstances.entrySet()) {
+            ExpiryBudget budget = budget(expiring.getKey());
+            if (budget != null && !budget.allows(expiring.getValue(), settings.getExpiryBudgetPercent())) {
+                return "service " + expiring.getKey() + ": " + expiring.getValue() + " more of " + budget.sizeAtStart()
+                        + " instances would expire after " + budget.expired() + ", above "
+                        + settings.getExpiryBudgetPercent() + " % within " + settings.getExpiryWindowMillis() + " ms";
+            }
+        }
+        return "";
+    }
+
+    /** Counts the expired instances in the budgets of their services. */
+    void consumeBudgets() {
+        expiringInstances.forEach((service, count) -> {
+            ExpiryBudget budget = budget(service);
+            if (budget != null) {
+                draft.catalog = draft.catalog.with(service, budget.withExpired(count));
+            }
+        });
+    }
+
+    private void addInstances(long lease) {
+        draft.catalog
+                .servicesUnderLease(lease)
+                .forEach((service, count) -> expiringInstances.merge(service, count, Integer::sum));
+    }
+
+    /**
+     * Returns the open window of the service, or a new one. Null if the service has too few leased instances for a
+     * budget.
+     */
+    private @Nullable ExpiryBudget budget(ServiceName name) {
+        Settings settings = draft.settings();
+        ServiceEntry service = draft.catalog.service(name);
+        if (service == null) {
+            return null;
+        }
+        ExpiryBudget current = service.budget();
+        if (current != null && current.isOpen(draft.clockMillis(), settings.getExpiryWindowMillis())) {
+            return current;
+        }
+        return service.leased() >= settings.getExpiryBudgetMinInstances()
+                ? new ExpiryBudget(draft.clockMillis(), service.leased(), 0)
+                : null;
+    }
+}

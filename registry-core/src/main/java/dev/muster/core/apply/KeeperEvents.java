@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.catalog.Tombstone;
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import dev.muster.v1.EventType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Emits the events KEEPER_LOST and KEEPER_BACK. Keepers register as instances of one service, with the name of their
+ * host as id. When such an instance expires or is registered again, this class adds an event after the event about the
+ * instance. Stateless.
+ *
+ * <p>Keepers do not report each other, because each would do so at its own time. If many fall silent at once, the
+ * expiry budget holds them, which points to the network.
+ */
+final class KeeperEvents {
+    private static final ServiceName SERVICE = new ServiceName("muster", "keeper");
+
+    private KeeperEvents() {}
+
+    /** Called when an instance was removed because its lease expired. */
+    static void instanceExpired(Draft draft, InstanceName key, long incarnation, long lease, String cause) {
+        if (key.service().equals(SERVICE)) {
+            emit(
+                    draft,
+                    EventType.EVENT_TYPE_KEEPER_LOST,
+                    "nobody keeps the units of host " + key.id() + ": " + cause,
+                    key,
+                    incarnation,
+                    lease);
+        }
+    }
+
+    /**
+     * Called when an instance was added to the catalog. The tombstone is that of its last removal, null if there is
+     * none.
+     */
+    static void instanceRegistered(
+            Draft draft, InstanceName key, long incarnation, long lease, @Nullable Tombstone tombstone) {
+        if (tombstone != null && key.service().equals(SERVICE)) {
+            emit(
+                    draft,
+                    EventType.EVENT_TYPE_KEEPER_BACK,
+                    "the units of host " + key.id() + " are kept again, as they were until revision "
+                            + Long.toUnsignedString(tombstone.revision()),
+                    key,
+                    incarnation,
+                    lease);
+        }
+    }
+
+    private static void emit(
+            Draft draft, EventType type, String cause, InstanceName key, long incarnation, long lease) {
+        draft.emit(type, cause).setKey(key).setIncarnation(incarnation).setLease(lease);
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.Rejection;
+import dev.muster.core.catalog.Catalog;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.catalog.Tombstone;
+import dev.muster.core.name.InstanceName;
+import dev.muster.v1.AcknowledgeLossesRequest;
+import dev.muster.v1.AcknowledgeLossesResponse;
+import dev.muster.v1.EventType;
+import dev.muster.v1.InstanceKey;
+import dev.muster.v1.Result;
+
+/** Appends acknowledgements of losses to the event log. The state knows no losses: nodes derive them from events. Stateless. */
+final class LossEvents {
+    private LossEvents() {}
+
+    static CommandResult acknowledge(Draft draft, AcknowledgeLossesRequest request) {
+        draft.rules().fleet().acknowledge(request);
+        long newest = draft.base().revision();
+        if (Long.compareUnsigned(request.getRevision(), newest) > 0) {
+            throw Rejection.invalid(
+                    "revision", Long.toUnsignedString(request.getRevision()), "that of a list of losses, or 0");
+        }
+        long seen = request.getRevision() == 0 ? newest : request.getRevision();
+        int skipped = 0;
+        for (InstanceKey key : request.getLossesList()) {
+            InstanceName name = InstanceName.of(key);
+            if (isAbsentSince(draft.catalog, name, seen)) {
+                draft.emit(EventType.EVENT_TYPE_LOSS_ACKNOWLEDGED, "it no longer counts as lost")
+                        .setKey(name);
+            } else {
+                skipped++;
+            }
+        }
+        return draft.response(
+                Result.ACKNOWLEDGE_LOSSES_FIELD_NUMBER, AcknowledgeLossesResponse.SKIPPED_FIELD_NUMBER, skipped);
+    }
+
+    /** Without a tombstone, the instance may have been removed as late as the last one that was forgotten. */
+    private static boolean isAbsentSince(Catalog catalog, InstanceName name, long revision) {
+        ServiceEntry service = catalog.service(name.service());
+        Tombstone tombstone = service == null ? null : service.tombstone(name.id());
+        long removed = tombstone == null ? catalog.compactedRevision() : tombstone.revision();
+        return catalog.instance(name) == null && removed <= revision;
+    }
+}

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.Rejection;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Quota;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.Registrations;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import dev.muster.core.session.Session;
+import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.Registration;
+import dev.muster.v1.Change;
+import dev.muster.v1.UpdateRequest;
+import java.util.Map;
+
+/**
+ * Rejects an operation that makes the state grow beyond its {@link Quota}. An operation that frees memory, or needs none, always passes.
+ *
+ * <p>What a full registry needs to stay right may use the reserve. The second half of the reserve is kept for sessions and for the
+ * programs of the registry itself, so that leaked locks or leases cannot lock an operator out. Stateless.
+ */
+final class QuotaGate {
+    /** The prefix of the metadata that checkers, mirrors and service files maintain. */
+    private static final String SYSTEM_METADATA = "muster.";
+
+    /** A restarted process may register a little more than before, such as a longer address or version. */
+    private static final int MAX_RESTART_GROWTH_BYTES = 128;
+
+    /** Up to where an operation may fill the state, in ascending order. */
+    private enum Allowance {
+        QUOTA,
+        HALF_RESERVE,
+        RESERVE,
+        /** The growth is a few bytes that no client can repeat without end. */
+        UNLIMITED;
+
+        long limit(Quota quota) {
+            return switch (this) {
+                case QUOTA -> quota.bytes();
+                case HALF_RESERVE -> quota.reserveFrom() + quota.reserveBytes() / 2;
+                case RESERVE -> quota.reserveEnd();
+                case UNLIMITED -> Long.MAX_VALUE;
+            };
+        }
+    }
+
+    private QuotaGate() {}
+
+    /** Checks a draft after its operation. {@code usedBefore} is its use before the operation. */
+    static void check(Draft draft, Quota quota, long usedBefore) {
+        long used = draft.usedBytes();
+        if (!quota.isNone() && used > quota.bytes() && used > usedBefore) {
+            Allowance allowance = allowance(draft.base(), draft.command());
+            if (used > allowance.limit(quota)) {
+                throw Rejection.quota(quota, usedBefore, allowance != Allowance.QUOTA);
+            }
+        }
+    }
+
+    /**
+     * Defers a write if the results that sessions have not acknowledged fill the reserve. Each write of a session stores a result, also one
+     * that is rejected. A session without stored results may always write.
+     */
+    static void checkRoomForResult(Draft draft, Session session) {
+        Quota quota = draft.base().quota();
+        if (!quota.isNone()
+                && session.outcomeCount() > 0
+                && draft.sessions.outcomeBytes() > quota.reserveBytes() / 2
+                && draft.usedBytes() > quota.reserveEnd()) {
+            throw Rejection.noRoomForResult();
+        }
+    }
+
+    private static Allowance allowance(RegistryState state, Command command) {
+        return switch (command.getOpCase()) {
+            case REGISTER -> allowance(state, command.getRegister());
+            case UPDATE -> allowance(state, command.getUpdate());
+            case BATCH -> {
+                Allowance lowest = Allowance.UNLIMITED;
+                for (Change change : command.getBatch().getChangesList()) {
+                    Allowance next = allowance(state, change);
+                    lowest = next.compareTo(lowest) < 0 ? next : lowest;
+                }
+                yield lowest;
+            }
+            case CREATE_KEYSPACE -> Allowance.QUOTA;
+            case GRANT_LEASE, ACQUIRE_LOCK, NEXT_KEY_SET, APPEND_EVENT -> Allowance.HALF_RESERVE;
+            case OPEN_SESSION, CHANGE_ACCESS -> Allowance.RESERVE;
+            case DEREGISTER,
+                    REVOKE_LEASE,
+                    CLOSE_SESSION,
+                    RETURN_KEYS,
+                    RESUME_KEYSPACE,
+                    KEEP_LOCK,
+                    RELEASE_LOCK,
+                    REVOKE_LOCK,
+                    ACKNOWLEDGE_LOSSES,
+                    TERM_STARTED,
+                    EXPIRE_LEASES,
+                    RESUME_LEASES,
+                    RAISE_FEATURE_LEVEL,
+                    NODE_REPORT,
+                    BARRIER,
+                    SWEEP_LEASES,
+                    COUNT_DOWN_LOCK,
+                    MARK_DOWN,
+                    SET_QUOTA,
+                    OP_NOT_SET -> Allowance.UNLIMITED;
+        };
+    }
+
+    private static Allowance allowance(RegistryState state, Change change) {
+        return switch (change.getChangeCase()) {
+            case REGISTER -> allowance(state, Registrations.of(change.getRegister()));
+            case UPDATE -> allowance(state, change.getUpdate());
+            case DEREGISTER, CHANGE_NOT_SET -> Allowance.UNLIMITED;
+        };
+    }
+
+    /** An instance returns if it names its incarnation, or if the registry remembers its removal. */
+    private static Allowance allowance(RegistryState state, Registration request) {
+        InstanceName key = RequestedInstance.of(request.getInstance()).name();
+        if (key.service().namespace().equals(ServiceName.SYSTEM_NAMESPACE)) {
+            return Allowance.RESERVE;
+        }
+        ServiceEntry service = state.catalog().service(key.service());
+        InstanceRecord current = service == null ? null : service.instance(key.id());
+        boolean returns = current == null
+                ? request.getSupersedes() != 0 || (service != null && service.tombstone(key.id()) != null)
+                : request.getInstance().size() <= current.size() + MAX_RESTART_GROWTH_BYTES;
+        return returns || key.service().namespace().equals(ServiceName.LOCKS_NAMESPACE)
+                ? Allowance.HALF_RESERVE
+                : Allowance.QUOTA;
+    }
+
+    private static Allowance allowance(RegistryState state, UpdateRequest request) {
+        InstanceRecord current = state.catalog().instance(InstanceName.of(request.getKey()));
+        if (!request.hasMetadata() || current == null) {
+            return Allowance.UNLIMITED;
+        }
+        boolean onlySystemGrows = current.service().namespace().equals(ServiceName.SYSTEM_NAMESPACE)
+                || userChars(request.getMetadata().getEntriesMap())
+                        <= userChars(current.toInstance().getMetadataMap());
+        return onlySystemGrows ? Allowance.RESERVE : Allowance.QUOTA;
+    }
+
+    private static int userChars(Map<String, String> metadata) {
+        int chars = 0;
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            if (!entry.getKey().startsWith(SYSTEM_METADATA)) {
+                chars += entry.getKey().length() + entry.getValue().length();
+            }
+        }
+        return chars;
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.catalog.Catalog;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.event.OpenPair;
+import dev.muster.core.lease.EndedLease;
+import dev.muster.core.lease.Lease;
+import dev.muster.core.lease.Leases;
+import dev.muster.v1.Instance;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Fits the state of a backup to the first revision of its new epoch, which can be lower than revisions in the backup (see
+ * {@code EpochPosition}). Afterwards no later revision collides with the id of a lease or is older than an incarnation.
+ *
+ * <p>Numbers below the first revision stay. Leases with a higher id get a free lower one, and higher revisions of instances become
+ * the first revision. Each service counts as changed in it, so that its index for Consul rises. Removals and expiry budgets are
+ * forgotten. Events and ledgers keep the numbers of their own epoch.
+ *
+ * <p>Used for one {@link Draft} without sessions. Not thread-safe.
+ *
+ * <p>Revisions have to be able to fall: the index of Consul leaves room for 10^12, in which a clock that never begins
+ * again would allow only 1,300 a second.
+ */
+final class Renumbering {
+    private final Draft draft;
+    private final long first;
+    private final Set<Long> usedIds = new TreeSet<>();
+    private final Map<Long, Long> newIds = new TreeMap<>();
+    private long lowestNewId;
+
+    private Renumbering(Draft draft) {
+        this.draft = draft;
+        this.first = draft.nextRevision();
+        this.lowestNewId = first;
+        draft.leases.all().forEach(lease -> usedIds.add(lease.id()));
+        draft.leases.ended().forEach(lease -> usedIds.add(lease.id()));
+    }
+
+    static void apply(Draft draft) {
+        Renumbering renumbering = new Renumbering(draft);
+        renumbering.leases();
+        renumbering.pairs();
+        renumbering.catalog();
+    }
+
+    private void leases() {
+        Leases leases = Leases.empty();
+        for (Lease lease : draft.leases.all()) {
+            leases = leases.with(new Lease(leaseId(lease.id()), lease.ttlMillis(), 0, 0, lease.owner()));
+        }
+        for (EndedLease lease : draft.leases.ended()) {
+            leases = leases.with(new EndedLease(leaseId(lease.id()), 0, lease.expired(), lease.cause()));
+        }
+        draft.leases = leases;
+    }
+
+    private void pairs() {
+        for (OpenPair pair : draft.pairs.all()) {
+            draft.pairs = draft.pairs.with(pair.withLease(leaseId(pair.lease())));
+        }
+    }
+
+    private void catalog() {
+        Catalog catalog = Catalog.empty();
+        for (ServiceEntry service : draft.catalog.services()) {
+            if (service.size() > 0) {
+                for (InstanceRecord record : service.instances()) {
+                    catalog = catalog.with(instance(record));
+                }
+                catalog = catalog.withServiceRevision(service.name(), first);
+            }
+        }
+        draft.catalog = catalog.withCompactedRevision(first);
+    }
+
+    private InstanceRecord instance(InstanceRecord record) {
+        if (record.modifyRevision() <= first && record.lease() < first) {
+            return record;
+        }
+        Instance instance = record.toInstance();
+        return InstanceRecord.of(
+                record.key(),
+                instance.toBuilder()
+                        .setLease(leaseId(instance.getLease()))
+                        .setIncarnation(Math.min(instance.getIncarnation(), first))
+                        .setCreateRevision(Math.min(instance.getCreateRevision(), first))
+                        .setModifyRevision(Math.min(instance.getModifyRevision(), first))
+                        .build());
+    }
+
+    private long leaseId(long id) {
+        return id < first ? id : newIds.computeIfAbsent(id, unused -> freeId());
+    }
+
+    private long freeId() {
+        do {
+            lowestNewId--;
+        } while (usedIds.contains(lowestNewId));
+        return lowestNewId;
+    }
+}

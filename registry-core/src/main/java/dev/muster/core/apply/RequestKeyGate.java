@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.Rejection;
+import dev.muster.core.hash.Fingerprint;
+import dev.muster.core.session.KeyedResult;
+import dev.muster.internal.v1.Command;
+import dev.muster.v1.Reason;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ensures that a write outside of sessions is executed once, although its caller repeats it with the same key.
+ *
+ * <p>A rejected write has changed nothing, so its result is not stored, and the next attempt is executed. Stateless.
+ *
+ * <p>The results are in the state, because callers repeat a request just when a node is lost. A session for each HTTP
+ * client would need somebody to renew it.
+ */
+final class RequestKeyGate {
+    private RequestKeyGate() {}
+
+    /** Returns the stored result of a repeated write. Returns null if the operation has to be executed. */
+    static @Nullable CommandResult admit(Draft draft) {
+        Command command = draft.command();
+        if (command.getRequestKey().isEmpty()) {
+            return null;
+        }
+        draft.rules().requestKey(command);
+        KeyedResult known = draft.results.get(owner(command), command.getRequestKey());
+        if (known == null) {
+            return null;
+        }
+        if (known.digest() != command.getDigest()) {
+            throw Rejection.of(
+                    Reason.REASON_CONFLICT,
+                    "request key " + Rejection.quote(command.getRequestKey())
+                            + " was used for another request (expected: the same request, or a new key); nothing was"
+                            + " executed");
+        }
+        return CommandResult.stored(
+                known.result(), Fingerprint.of(known.result().toByteArray()));
+    }
+
+    /** Stores the result of an executed write. */
+    static void store(Draft draft, CommandResult result) {
+        Command command = draft.command();
+        if (!command.getRequestKey().isEmpty() && !result.hasError()) {
+            draft.results = draft.results.with(
+                    new KeyedResult(owner(command), command.getRequestKey(), command.getDigest(), result.encoded()));
+        }
+    }
+
+    private static String owner(Command command) {
+        return command.getStamp().getIdentity();
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.RegistryState;
+import dev.muster.core.EpochPosition;
+import dev.muster.core.lease.Lease;
+import dev.muster.core.session.Sessions;
+import dev.muster.internal.v1.Genesis;
+import dev.muster.v1.EventType;
+
+/**
+ * Starts a new epoch with the state of a backup.
+ *
+ * <p>The instances stay. All sessions end: a session describes which writes were executed, and nobody knows which ones were
+ * executed after the backup. The key sets that they held are lost. Their leases remain for one full TTL and belong to no session,
+ * so that the instances stay registered until their processes register again or had the time to do so.
+ *
+ * <p>From feature level 4 on, the epoch begins at an {@link EpochPosition} from the clock, and {@code Locks} end. Stateless.
+ *
+ * <p>The cluster chooses the id of the epoch, because one from the restoring tool would have to be carried between
+ * machines. The feature level of the backup stays, because an older backup is the way back to an older release.
+ */
+final class Restoration {
+    private Restoration() {}
+
+    static void begin(Draft draft, Genesis genesis) {
+        RegistryState base = draft.base();
+        long timeMillis = draft.command().getStamp().getTimeMillis();
+        EpochPosition first = EpochPosition.afterRestore(base, timeMillis);
+        draft.beginEpoch(genesis, first);
+        draft.sessions = Sessions.empty();
+        for (Lease lease : base.leases().all()) {
+            draft.leases = draft.leases.with(new Lease(lease.id(), lease.ttlMillis(), 0, 0, lease.owner()));
+        }
+        // Clients read the origin of their cluster from this text.
+        String cause = "epoch " + first.ordinal() + " begins with revision " + base.revision() + " of epoch "
+                + base.epochOrdinal() + " of cluster " + base.clusterId() + "; sessions that ended with that: "
+                + base.sessions().size();
+        if (base.featureLevel() < 4) {
+            draft.emit(EventType.EVENT_TYPE_RESTORED, cause);
+        } else {
+            int locks = RestoredLocks.endAll(draft);
+            endUnusedLeases(draft);
+            Renumbering.apply(draft);
+            draft.emit(EventType.EVENT_TYPE_RESTORED, cause + "; locks: " + locks + clockWarning(base, timeMillis));
+            RestoredLocks.pause(draft, genesis.getLockPauseMillis());
+        }
+        KeyspaceChanges.allSessionsEnded(draft, "their session ended with its epoch");
+    }
+
+    /**
+     * A holder that can renew its lease believes that it has its lock. This includes a lease whose lock was registered only after
+     * the backup.
+     */
+    private static void endUnusedLeases(Draft draft) {
+        for (Lease lease : draft.leases.all()) {
+            if (LeaseChanges.isUnused(draft, lease)) {
+                draft.leases = draft.leases.without(lease.id());
+            }
+        }
+    }
+
+    private static String clockWarning(RegistryState backup, long timeMillis) {
+        return EpochPosition.byClock(backup, timeMillis).isPresent()
+                ? ""
+                : "; fencing tokens may repeat, because the leader's clock shows " + timeMillis
+                        + " ms since 1970 (expected: after the epoch of the backup began, and from 2025 to August 2049)";
+    }
+}

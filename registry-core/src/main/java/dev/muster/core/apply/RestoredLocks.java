@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.Rejection;
+import dev.muster.core.Locks;
+import dev.muster.core.Limits;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.lease.Lease;
+import dev.muster.core.lock.LockHolds;
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import dev.muster.v1.EventType;
+
+/**
+ * What a restore does to locks from feature level 4 on.
+ *
+ * <p>A backup does not know who holds a lock now. So its locks end, and none is granted until the holders had time to notice the
+ * restore. This pause is a lease that nobody renews. The leader measures it like any other: on its monotonic clock, and in full
+ * again in each term. Stateless.
+ *
+ * <p>The clock of the state would jump with that of a new leader. The longest ttl in the backup is no measure for the
+ * pause: later locks are unknown, and one long lock would block all. Its minimum of 3 s covers the difference between
+ * two clocks. The refusal is CONFLICT, after which waiters of all releases try again; after UNAVAILABLE they would
+ * leave a node that works.
+ */
+final class RestoredLocks {
+
+    /** No principal can have this name, so no caller can revoke the lease or register under it. */
+    private static final String PAUSE_OWNER = "(restore)";
+
+    private RestoredLocks() {}
+
+    /** Removes all locks. Returns their number. */
+    static int endAll(Draft draft) {
+        draft.locks = LockHolds.empty();
+        int locks = 0;
+        for (ServiceEntry service : draft.catalog.servicesAfter(Locks.NAMESPACE, "")) {
+            if (!service.namespace().equals(Locks.NAMESPACE)) {
+                break;
+            }
+            InstanceRecord holder = service.instance(Locks.HOLDER);
+            if (holder != null) {
+                draft.catalog = draft.catalog.without(holder.key(), draft.nextRevision());
+                locks++;
+            }
+        }
+        return locks;
+    }
+
+    /** Begins the pause. 0 stands for the default length. */
+    static void pause(Draft draft, int millis) {
+        int length = millis == 0 ? Limits.DEFAULT_LOCK_PAUSE_MILLIS : millis;
+        draft.leases = draft.leases.with(new Lease(Locks.PAUSE_LEASE, length, 0, 0, PAUSE_OWNER));
+        draft.emit(
+                        EventType.EVENT_TYPE_LEASE_GRANTED,
+                        "granted for " + length + " ms by the restore; no lock is granted until it expires")
+                .setLease(Locks.PAUSE_LEASE);
+    }
+
+    /** Rejects the registration of a lock during the pause. */
+    static void checkNoPause(Draft draft, InstanceName key) {
+        if (Locks.isLock(key)) {
+            Lease pause = draft.leases.get(Locks.PAUSE_LEASE);
+            if (pause != null) {
+                throw Rejection.locksPaused(key.service().service(), pause.ttlMillis());
+            }
+        }
+    }
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.validation;
+
+/** The names of the fields of an instance key in rejections. They are created once, because each change needs them. */
+record KeyFields(String key, String namespace, String service, String id) {
+    /** The key of a request. */
+    static final KeyFields OF_REQUEST = under("key");
+
+    /** The key of the instance in a registration. */
+    static final KeyFields OF_INSTANCE = under("instance.key");
+
+    private static KeyFields under(String key) {
+        return new KeyFields(key, key + ".namespace", key + ".service", key + ".id");
+    }
+}
