@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.lease.Lease;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.event.EventRing;
@@ -132,8 +134,12 @@ public final class RegistryState {
         return catalog;
     }
 
-    public Leases leases() {
-        return leases;
+    public Leases leases() { return leases; }
+
+    /** Whether the lease of the instance has expired but is held by the expiry budget. */
+    public boolean isHeld(InstanceRecord instance) {
+        Lease lease = instance.lease() == 0 ? null : leases.get(instance.lease());
+        return lease != null && lease.held();
     }
 
     public Sessions sessions() {

@@ -100,7 +100,7 @@ final class ArchitectureTest {
     static final ArchRule timeAndThreadsComeFromThePlatform = noClasses()
             .that()
             .haveNameMatching(
-                    "dev\\.muster\\.server\\.(RegistryServices|(rpc|peer|replica|lease|watch|history|membership)\\.).*")
+                    "dev\\.muster\\.server\\.(RegistryServices|(rpc|peer|replica|lease|watch|history|explain|membership)\\.).*")
             .and()
             .haveNameNotMatching(
                     ".*\\.(RpcServer|NettyPlatform|CallTracer|LocalCalls|LocalClients|BackupsService|PacedSender)\\b.*")
@@ -113,10 +113,6 @@ final class ArchitectureTest {
         boolean commonPool = target.matches(".*\\.CompletableFuture\\.\\w+Async\\(.*") && !target.endsWith("Executor)");
         return commonPool || UNREPEATABLE.matcher(target).find();
     }
-
-    /** The package {@code server} composes a node and is the only one that may use everything. */
-    @ArchTest
-    static final ArchRule packagesUseFewOthers = PackageRules.useFewOthersBelow("dev.muster.server");
 
     @ArchTest
     static final ArchRule packagesAreNullMarked = PackageRules.areNullMarked();

@@ -36,6 +36,9 @@ final class Lookups {
                 request.hasAt() ? Elements.ofPast(shown) : Elements.of(shown));
     }
 
+    /** Returns the instances that the request names, whatever their status is. */
+    static List<InstanceRecord> asked(RegistryState state, LookupRequest request) { return asked(state.catalog().service(ServiceName.of(request.getNamespace(), request.getService())), request.getId()); }
+
     /** Returns the instance with this id, or all of them in order if it is empty. */
     static List<InstanceRecord> asked(@Nullable ServiceEntry service, String id) {
         if (service == null) {
@@ -57,15 +60,10 @@ final class Lookups {
         int held = 0;
         if (state.leases().heldCount() > 0) {
             for (InstanceRecord instance : instances) {
-                held += isHeld(state, instance) ? 1 : 0;
+                held += state.isHeld(instance) ? 1 : 0;
             }
         }
         return held;
     }
 
-    /** Whether the lease of the instance has expired but is held by the expiry budget. */
-    static boolean isHeld(RegistryState state, InstanceRecord instance) {
-        @Nullable Lease lease = instance.lease() == 0 ? null : state.leases().get(instance.lease());
-        return lease != null && lease.held();
-    }
 }

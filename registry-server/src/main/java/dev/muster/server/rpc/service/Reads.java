@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
+import dev.muster.server.explain.Explainer;
 import dev.muster.answer.ListMessage;
 import dev.muster.answer.MemoryBudget;
 import dev.muster.answer.Payload;
@@ -97,7 +98,7 @@ public final class Reads {
                     : CompletableFuture.completedFuture(replica.state());
             return read.thenCompose(state -> {
                 AccessGate.check(replica.state().access(), caller.identity(), request);
-                return new Explainer(history, state, request, visibility(caller)).explain(state.header(age));
+                return new Explainer(history, state, request, visibility(caller)::includes).explain(Lookups.asked(state, request), state.header(age));
             });
         });
     }

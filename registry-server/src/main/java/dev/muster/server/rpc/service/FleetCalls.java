@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.rpc.fleet;
+package dev.muster.server.rpc.service;
 
 import dev.muster.core.validation.FleetValidation;
 import dev.muster.internal.v1.Command;
@@ -12,9 +12,6 @@ import dev.muster.server.fleet.LossList;
 import dev.muster.server.fleet.ServiceList;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.access.Caller;
-import dev.muster.server.rpc.service.Reads;
-import dev.muster.server.rpc.service.Unary;
-import dev.muster.server.rpc.service.Writes;
 import dev.muster.server.task.Platform;
 import dev.muster.v1.AcknowledgeLossesRequest;
 import dev.muster.v1.AcknowledgeLossesResponse;

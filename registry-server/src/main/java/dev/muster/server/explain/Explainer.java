@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.rpc.service;
+package dev.muster.server.explain;
 
+import java.util.function.Predicate;
 import com.google.common.collect.Lists;
 import dev.muster.answer.Elements;
 import dev.muster.answer.ListMessage;
@@ -29,7 +30,7 @@ import java.util.stream.Collectors;
  *
  * @param state the state that the lookup reads
  */
-record Explainer(EventHistory history, RegistryState state, LookupRequest request, Visibility visibility) {
+public record Explainer(EventHistory history, RegistryState state, LookupRequest request, Predicate<Event> isVisible) {
     private static final List<EventType> ABOUT_INSTANCES = List.of(
             EventType.EVENT_TYPE_INSTANCE_REGISTERED,
             EventType.EVENT_TYPE_INSTANCE_REPLACED,
@@ -43,10 +44,10 @@ record Explainer(EventHistory history, RegistryState state, LookupRequest reques
     /** A parsed event needs this multiple of its encoding. */
     private static final int PARSED_FACTOR = 4;
 
-    CompletableFuture<Payload> explain(Header header) {
+    /** {@code registered} has the instances that the lookup asks for, whatever their status is. */
+    public CompletableFuture<Payload> explain(List<InstanceRecord> registered, Header header) {
         ServiceName name = ServiceName.of(request.getNamespace(), request.getService());
-        List<InstanceRecord> registered = Lookups.asked(state.catalog().service(name), request.getId());
-        boolean anyHeld = registered.stream().anyMatch(instance -> Lookups.isHeld(state, instance));
+        boolean anyHeld = registered.stream().anyMatch(state::isHeld);
         return newest(EventFilter.newBuilder()
                         .setNamespace(name.namespace())
                         .setService(name.service())
@@ -68,11 +69,11 @@ record Explainer(EventHistory history, RegistryState state, LookupRequest reques
 
     private Payload answer(Header header, ServiceHistory past, List<InstanceRecord> registered, List<Event> events) {
         ExplainResponse.Builder head = ExplainResponse.newBuilder().setHeader(header);
-        List<Explanation> explanations = past.of(registered, this::isHeld, request.getId());
+        List<Explanation> explanations = past.of(registered, state::isHeld, request.getId());
         if (request.getLimit() != 0 && request.getId().isEmpty()) {
             int all = explanations.size();
             int limit = (int) Math.min(all, Integer.toUnsignedLong(request.getLimit()));
-            ServiceHistory.Selection worst = past.worst(registered, this::isHeld, limit);
+            ServiceHistory.Selection worst = past.worst(registered, state::isHeld, limit);
             explanations = worst.explanations();
             head.setOmitted(all - limit).setOmittedInLookup(worst.omittedInLookup());
         }
@@ -89,10 +90,6 @@ record Explainer(EventHistory history, RegistryState state, LookupRequest reques
                         eventBytes + pastBytes));
     }
 
-    private boolean isHeld(InstanceRecord instance) {
-        return Lookups.isHeld(state, instance);
-    }
-
     /** Returns the newest event of this type for each lease, or none if nothing needs them. */
     private CompletableFuture<Map<Long, Event>> byLease(boolean needed, EventType type) {
         return needed
@@ -106,7 +103,7 @@ record Explainer(EventHistory history, RegistryState state, LookupRequest reques
         // Searches for the present have no bound, so that each continues the last one.
         return history.newest(filter.build(), request.hasAt() ? state.revision() : Long.MAX_VALUE)
                 .thenApply(events -> events.stream()
-                        .filter(event -> event.getRevision() <= state.revision() && visibility.includes(event))
+                        .filter(event -> event.getRevision() <= state.revision() && isVisible.test(event))
                         .toList());
     }
 }

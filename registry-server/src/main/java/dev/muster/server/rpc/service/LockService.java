@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.rpc.lock;
+package dev.muster.server.rpc.service;
 
 import dev.muster.core.Locks;
 import dev.muster.core.validation.Validation;
@@ -9,8 +9,6 @@ import dev.muster.server.lock.LockTable;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.access.Visibility;
-import dev.muster.server.rpc.service.Unary;
-import dev.muster.server.rpc.service.WriteRules;
 import dev.muster.v1.AcquireLockRequest;
 import dev.muster.v1.AcquireLockResponse;
 import dev.muster.v1.ListLocksRequest;

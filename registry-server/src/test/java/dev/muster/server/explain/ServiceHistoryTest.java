@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.rpc.service;
+package dev.muster.server.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
