@@ -39,6 +39,7 @@
     <module>common/registry-bridges</module>
     <module>common/registry-config</module>
     <module>common/registry-files</module>
+    <module>common/registry-host</module>
     <module>common/registry-tls</module>
     <module>common/test-support</module>
 
@@ -251,6 +252,11 @@
       <dependency>
         <groupId>dev.muster</groupId>
         <artifactId>registry-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>registry-host</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

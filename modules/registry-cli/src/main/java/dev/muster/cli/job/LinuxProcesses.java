@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.job;
 
+import dev.muster.host.ProcFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,68 +13,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reads processes from the files that proc(5) describes. Stateless. */
+/** The processes of a host with {@code /proc}. Stateless. */
 final class LinuxProcesses implements ProcessTable {
-    // The fields of "stat" after the name.
-    private static final int STATE = 0;
-    private static final int PARENT = 1;
-    private static final int GROUP = 2;
-    private static final int THREADS = 17;
-    private static final int STARTED = 19;
 
-    private final Path proc;
+ private final ProcFiles proc;
 
-    LinuxProcesses(Path proc) {
-        this.proc = proc;
-    }
+ LinuxProcesses(Path proc) { this.proc = new ProcFiles(proc); }
 
-    @Override
-    public Set<Long> ids() {
-        String[] names = proc.toFile().list();
-        if (names == null) {
-            throw new UncheckedIOException(new IOException("cannot list the processes in " + proc));
-        }
-        return Arrays.stream(names)
-                .filter(name -> Character.isDigit(name.charAt(0)))
-                .map(Long::valueOf)
-                .collect(Collectors.toSet());
-    }
+ @Override public Set<Long> ids() { return proc.ids(); }
 
-    @Override
-    public Optional<HostProcess> find(long id) {
-        String stat = read(id, "stat");
-        int endOfName = stat.lastIndexOf(") ");
-        if (endOfName < 0) {
-            return Optional.empty();
-        }
-        String[] fields = stat.substring(endOfName + 2).split(" ", -1);
-        // A process whose first thread has ended looks like a zombie, too.
-        if ("ZX".contains(fields[STATE]) && Long.parseLong(fields[THREADS]) <= 1) {
-            return Optional.empty();
-        }
-        return Optional.of(new HostProcess(
-                id,
-                Long.parseLong(fields[PARENT]),
-                Long.parseLong(fields[GROUP]),
-                Long.parseLong(fields[STARTED]),
-                fields[STATE].equals("T"),
-                stat.substring(stat.indexOf('(') + 1, endOfName)));
-    }
+ @Override public Optional<HostProcess> find(long id) { return proc.find(id).map(stat -> new HostProcess(id, stat.parent(), stat.group(), stat.started(), stat.stopped(), stat.name())); }
 
-    @Override
-    public boolean hasMark(long id, Mark mark) {
-        return read(id, "limits").contains(mark.toString())
-                || Arrays.stream(read(id, "environ").split("\0", -1))
-                        .anyMatch(entry -> entry.startsWith(Mark.VARIABLE + "=") && entry.contains(mark.toString()));
-    }
-
-    /** Returns no text if the process has ended, or if the file is only for another user. */
-    private String read(long id, String file) {
-        try (InputStream bytes =
-                new FileInputStream(proc.resolve(id + "/" + file).toFile())) {
-            return new String(bytes.readAllBytes(), StandardCharsets.ISO_8859_1);
-        } catch (IOException unreadable) {
-            return "";
-        }
-    }
+ @Override public boolean hasMark(long id, Mark mark) {
+   return proc.read(id, "limits").contains(mark.toString()) || proc.environment(id).stream().anyMatch(entry -> entry.startsWith(Mark.VARIABLE + "=") && entry.contains(mark.toString()));
+ }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.process;
 
+import dev.muster.host.ListenerTable;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.client.Member;
@@ -44,7 +45,7 @@ public record LocalNode(Member member, ProcessHandle process) {
      */
     public static Optional<LocalNode> find(Member member) {
         HostPort address = HostPort.parse(member.address());
-        Set<String> sockets = ListenerTable.read(address.port()).socketsAt(localAddresses(address));
+        Set<String> sockets = socketsAt(address);
         List<ProcessHandle> holders;
         try (Stream<ProcessHandle> all = ProcessHandle.allProcesses()) {
             holders = all.filter(process -> !Collections.disjoint(openFiles(process), sockets))
@@ -60,7 +61,9 @@ public record LocalNode(Member member, ProcessHandle process) {
         return Optional.of(new LocalNode(member, holders.get(0)));
     }
 
-    private static CliException severalProcesses(HostPort address, List<ProcessHandle> visible) {
+    private static Set<String> socketsAt(HostPort address) { try { return ListenerTable.read(address.port()).socketsAt(localAddresses(address)); } catch (IOException e) { throw new UncheckedIOException(e); } }
+
+private static CliException severalProcesses(HostPort address, List<ProcessHandle> visible) {
         String pids =
                 visible.stream().map(process -> Long.toString(process.pid())).collect(Collectors.joining(", "));
         return new CliException(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.probe;
 
+import dev.muster.host.ListenerTable;
 import dev.muster.keeper.manifest.Manifest.Target;
 import dev.muster.keeper.manifest.Template;
 import java.io.File;
@@ -86,7 +87,7 @@ public final class Prober implements AutoCloseable {
 
     private static String host(String host, int port) throws IOException {
         return host.equals(Target.ANY_ADDRESS)
-                ? ListeningSockets.addressOf(port).getHostAddress()
+                ? ListenerTable.read(port).addresses().stream().findFirst().orElseThrow(() -> new IOException("no process listens on port " + port)).getHostAddress()
                 : host;
     }
 

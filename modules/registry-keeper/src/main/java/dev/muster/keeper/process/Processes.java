@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.process;
 
+import dev.muster.host.ProcFiles.Stat;
+import dev.muster.host.ProcFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -18,11 +20,9 @@ public final class Processes {
     private static final String OOM_KILLS = "oom_kill ";
     private static final String AVAILABLE = "MemAvailable:";
     private static final int KIB_BITS = 10;
-    private static final int SESSION = 3;
-    private static final int THREADS = 17;
-    private static final int START_TIME = 19;
-
-    private final String boot;
+    
+private final ProcFiles proc = new ProcFiles(PROC);
+private final String boot;
 
     /** Reads the boot id of the host. */
     public Processes() {
@@ -40,7 +40,7 @@ public final class Processes {
 
     /** The process that has this process id now; empty if there is none. */
     public Optional<ProcessId> find(long pid) {
-        return stat(pid).map(stat -> new ProcessId(boot, pid, stat.startTicks));
+        return proc.find(pid).map(stat -> new ProcessId(boot, pid, stat.started()));
     }
 
     /** Whether this exact process exists, stopped or running. */
@@ -50,7 +50,7 @@ public final class Processes {
 
     /** Whether the process exists and SIGSTOP has stopped it. */
     public boolean isStopped(ProcessId id) {
-        return isAlive(id) && stat(id.pid()).filter(stat -> stat.state == 'T').isPresent();
+        return isAlive(id) && proc.find(id.pid()).filter(Stat::stopped).isPresent();
     }
 
     /** Whether the process is a Java virtual machine. */
@@ -64,13 +64,13 @@ public final class Processes {
 
     /** All processes in the session of this leader, including the leader. */
     public List<ProcessId> findSession(long leader) {
-        return findAll(stat -> stat.session == leader);
+        return findAll(stat -> stat.session() == leader);
     }
 
     /** Finds the session leader whose environment contains this {@code NAME=value} line. */
     public Optional<ProcessId> findMarked(String line) {
-        return findAll(stat -> stat.session == stat.pid).stream()
-                .filter(id -> environment(id.pid()).contains(line))
+        return findAll(stat -> stat.session() == stat.id()).stream()
+                .filter(id -> proc.environment(id.pid()).contains(line))
                 .findFirst();
     }
 
@@ -96,44 +96,6 @@ public final class Processes {
         }
     }
 
-    private List<ProcessId> findAll(Predicate<Stat> filter) {
-        try (Stream<Path> entries = Files.list(PROC)) {
-            return entries.map(entry -> String.valueOf(entry.getFileName()))
-                    .filter(name -> name.chars().allMatch(Character::isDigit))
-                    .flatMap(name -> stat(Long.parseLong(name)).stream())
-                    .filter(filter)
-                    .map(stat -> new ProcessId(boot, stat.pid, stat.startTicks))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
 
-    private static List<String> environment(long pid) {
-        try {
-            String lines = Files.readString(PROC.resolve(pid + "/environ"), StandardCharsets.ISO_8859_1);
-            return Arrays.asList(lines.split("\0", -1));
-        } catch (IOException e) {
-            // The process has ended, or it belongs to another user.
-            return List.of();
-        }
-    }
-
-    private static Optional<Stat> stat(long pid) {
-        try {
-            // The program name is in parentheses and may contain any character.
-            String line = Files.readString(PROC.resolve(pid + "/stat"), StandardCharsets.ISO_8859_1);
-            String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
-            char state = fields[0].charAt(0);
-            // A process is a zombie as soon as its first thread has ended. Its ports are open until the last one has.
-            return state == 'X' || (state == 'Z' && Long.parseLong(fields[THREADS]) <= 1)
-                    ? Optional.empty()
-                    : Optional.of(
-                            new Stat(pid, state, Long.parseLong(fields[SESSION]), Long.parseLong(fields[START_TIME])));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
-    }
-
-    private record Stat(long pid, char state, long session, long startTicks) {}
+private List<ProcessId> findAll(Predicate<Stat> filter) { return proc.ids().stream().sorted().flatMap(pid -> proc.find(pid).stream()).filter(filter).map(stat -> new ProcessId(boot, stat.id(), stat.started())).toList(); }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.process;
+package dev.muster.host;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The TCP sockets that listen on one port of this host. Immutable. */
-final class ListenerTable {
+public final class ListenerTable {
     private static final List<Path> FILES = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
     private static final String LISTEN_STATE = "0A";
     private static final int ADDRESS_FIELD = 1;
@@ -44,22 +44,15 @@ final class ListenerTable {
     }
 
     /** Reads the tables of the kernel. The result is empty on other systems than Linux. */
-    static ListenerTable read(int port) {
-        List<String> lines = new ArrayList<>();
-        try {
-            for (Path file : FILES) {
-                if (Files.isReadable(file)) {
-                    lines.addAll(Files.readAllLines(file));
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return new ListenerTable(lines, port);
+    public static ListenerTable read(int port) throws IOException { List<String> lines = new ArrayList<>(); for (Path file : FILES) { if (Files.isReadable(file)) { lines.addAll(Files.readAllLines(file)); } }
+return new ListenerTable(lines, port);
     }
 
+    /** Returns the local addresses of the sockets, those of IPv4 first. */
+    public List<InetAddress> addresses() { return listeners.stream().map(Listener::address).toList(); }
+
     /** Returns the sockets that get the connections to these addresses of this host, as the kernel names them: {@code socket:[INODE]}. */
-    Set<String> socketsAt(List<InetAddress> addresses) {
+    public Set<String> socketsAt(List<InetAddress> addresses) {
         return addresses.stream()
                 .flatMap(address -> socketsAt(address).stream())
                 .collect(Collectors.toSet());
