@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.context;
 
+import dev.muster.config.TimeText;
 import dev.muster.cli.output.Durations;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -18,17 +19,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record SinceArgument(
         @Nullable Duration ago, @Nullable Instant time) {
-    /** An offset without a colon, as {@code date} prints it. */
-    private static final Pattern SHORT_OFFSET = Pattern.compile("([+-]\\d\\d)(\\d\\d)$");
-
     /** Parses {@code 10m}, or an ISO 8601 time such as {@code 2026-11-22T03:00:00Z} or {@code ...+01:00}. */
     public static SinceArgument parse(String text) {
-        if (!text.isEmpty() && text.indexOf('T') < 0) {
+        if (!text.isEmpty() && text.indexOf('T') < 0 && text.indexOf(':') < 0) {
             return new SinceArgument(Durations.parse(text), null);
         }
         try {
-            Instant time = OffsetDateTime.parse(SHORT_OFFSET.matcher(text).replaceFirst("$1:$2"))
-                    .toInstant();
+            Instant time = TimeText.parse(text);
             // Requests have milliseconds, which not every year fits into.
             long unused = time.toEpochMilli();
             return new SinceArgument(null, time);

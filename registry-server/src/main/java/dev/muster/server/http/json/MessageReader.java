@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http.json;
 
+import dev.muster.config.TimeText;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -207,7 +208,7 @@ public final class MessageReader {
 
     private static long time(String path, String text, JsonField field) {
         try {
-            return Times.parse(text).toEpochMilli();
+            return TimeText.parse(text).toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
             throw Rejection.invalid(path, text, expected(field));
         }

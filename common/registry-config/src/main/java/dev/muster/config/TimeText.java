@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.http.json;
+package dev.muster.config;
 
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -11,15 +11,15 @@ import java.util.regex.Pattern;
  * blank in place of the T or before the zone, and with a zone such as +0100 or +01. A plus sign in the query of a URL arrives as
  * a blank. Stateless.
  */
-final class Times {
+public final class TimeText {
     private static final Pattern TIME =
             Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)[Tt ](\\d\\d:\\d\\d)(:\\d\\d(?:[.,]\\d{1,9})?)?"
                     + " ?(?:([Zz])|([-+ ])(\\d\\d)(?::?(\\d\\d))?)");
 
-    private Times() {}
+    private TimeText() {}
 
     /** Throws a {@link DateTimeException} if the text is no time with a zone. */
-    static Instant parse(String text) {
+    public static Instant parse(String text) {
         Matcher time = TIME.matcher(text);
         return Instant.parse(time.matches() ? normalized(time) : text);
     }
