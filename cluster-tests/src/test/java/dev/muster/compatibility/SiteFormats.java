@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.compatibility;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.document.Problems;
 import dev.muster.config.site.FailoverReport;
@@ -93,7 +94,7 @@ final class SiteFormats {
     }
 
     private void addReport(String service, Map<String, String> metadata) {
-        addInstance("report: ", "report", new ServiceName(Mirrors.NAMESPACE, service), "ID", metadata);
+        addInstance("report: ", "report", new ServiceName(SystemNames.NAMESPACE, service), "ID", metadata);
     }
 
     private void addInstance(String prefix, String method, Object... arguments) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.checks;
 
+import dev.muster.config.system.SystemNames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.InProcessCli;
@@ -27,7 +28,7 @@ final class DiagnosisTest {
     @Test
     void doctorNamesTenInstancesAndFirstThoseWhoseCheckersHaveAProblem(TestCluster cluster, @TempDir Path empty) {
         MusterClient client = cluster.client();
-        client.register(instance("checker.default", "alpha").namespace(Checkers.NAMESPACE));
+        client.register(instance("checker.default", "alpha").namespace(SystemNames.NAMESPACE));
         CheckResult refused = CheckResult.of(CheckProblem.REFUSED, "alpha");
         IntStream.range(0, 10).forEach(number -> client.writeDirect(checked("a" + number, refused)));
         client.writeDirect(checked("b", refused.overruled("beta")));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge;
 
+import dev.muster.config.system.SystemNames;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import dev.muster.config.check.Checkers;
@@ -19,7 +20,7 @@ public final class RunningCheckers {
 
     /** Finds the checkers. */
     public RunningCheckers(RegistryState state) {
-        for (ServiceEntry service : state.catalog().servicesAfter(Checkers.NAMESPACE, Checkers.service(""))) {
+        for (ServiceEntry service : state.catalog().servicesAfter(SystemNames.NAMESPACE, Checkers.service(""))) {
             Optional<String> group = Checkers.group(service.namespace(), service.service());
             if (group.isEmpty()) {
                 break;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
@@ -17,8 +18,7 @@ final class KeeperRegistration {
     /** The remedy if another keeper uses the same host name. */
     static final String REMEDY = "give each keeper another --host";
 
-    private static final String NAMESPACE = "muster";
-    private static final String SERVICE = "keeper";
+    
 
     /** A valid endpoint host: a DNS name whose last label is not a number. */
     private static final Pattern DNS_NAME = Pattern.compile(
@@ -28,7 +28,7 @@ final class KeeperRegistration {
 
     /** The key of the keeper's instance. */
     static InstanceKey key(String host) {
-        return InstanceKey.of(NAMESPACE, SERVICE, host);
+        return InstanceKey.of(SystemNames.NAMESPACE, SystemNames.KEEPERS, host);
     }
 
     /** The keeper's instance. Its port is a placeholder, because a keeper does not accept remote connections. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.backup;
 
+import dev.muster.config.system.BackupNames;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
@@ -42,24 +44,16 @@ public final class BackupFolders {
         }
     }
 
-    private static final String NAMESPACE = "muster";
-    private static final String SERVICE = "backup";
-
-    /** Followed backups lack this metadata. */
-    private static final String INTERVAL = "interval";
-
-    private static final String LAST_GOOD = "last-good";
-
     /** Ends the id of a second instance for each folder, which stays when the process ends. */
-    private static final Pattern LAST = Pattern.compile("-last$");
+    private static final Pattern LAST = Pattern.compile(BackupNames.LAST + "$");
 
     private BackupFolders() {}
 
     /** Returns whether a request reads only the list of these folders. */
     public static boolean areReadBy(Object request) {
         return request instanceof LookupRequest lookup
-                && lookup.getNamespace().equals(NAMESPACE)
-                && lookup.getService().equals(SERVICE)
+                && lookup.getNamespace().equals(SystemNames.NAMESPACE)
+                && lookup.getService().equals(BackupNames.SERVICE)
                 && !lookup.hasAt();
     }
 
@@ -71,7 +65,7 @@ public final class BackupFolders {
         for (InstanceRecord backup : instances(catalog)) {
             Map<String, String> metadata = backup.toInstance().getMetadataMap();
             String folder = folder(backup);
-            if (metadata.containsKey(INTERVAL) && folder.equals(backup.id())) {
+            if (metadata.containsKey(BackupNames.INTERVAL) && folder.equals(backup.id())) {
                 good += backup.status() == Status.STATUS_UP ? 1 : 0;
                 failing += backup.status() == Status.STATUS_DOWN ? 1 : 0;
             }
@@ -87,7 +81,7 @@ public final class BackupFolders {
         int stale = 0;
         Set<String> folders = new HashSet<>();
         for (InstanceRecord backup : instances(catalog)) {
-            if (!backup.toInstance().containsMetadata(INTERVAL)) {
+            if (!backup.toInstance().containsMetadata(BackupNames.INTERVAL)) {
                 String folder = folder(backup);
                 folders.add(folder);
                 if (folder.equals(backup.id())) {
@@ -100,7 +94,7 @@ public final class BackupFolders {
     }
 
     private static Iterable<InstanceRecord> instances(Catalog catalog) {
-        ServiceEntry backups = catalog.service(NAMESPACE, SERVICE);
+        ServiceEntry backups = catalog.service(SystemNames.NAMESPACE, BackupNames.SERVICE);
         return backups == null ? List.of() : backups.unordered();
     }
 
@@ -111,8 +105,8 @@ public final class BackupFolders {
     /** Anybody who may register this service can write anything into its metadata. */
     private static OptionalLong due(Map<String, String> metadata) {
         try {
-            return OptionalLong.of(Instant.parse(metadata.getOrDefault(LAST_GOOD, ""))
-                    .plus(Duration.parse(metadata.getOrDefault(INTERVAL, "")))
+            return OptionalLong.of(Instant.parse(metadata.getOrDefault(BackupNames.LAST_GOOD, ""))
+                    .plus(Duration.parse(metadata.getOrDefault(BackupNames.INTERVAL, "")))
                     .getEpochSecond());
         } catch (DateTimeException | ArithmeticException noRegularBackup) {
             return OptionalLong.empty();

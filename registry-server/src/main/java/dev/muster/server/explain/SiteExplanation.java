@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.explain;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.site.SiteReport;
 import dev.muster.config.site.SiteState;
@@ -13,7 +14,7 @@ import java.util.Optional;
 
 /** Adds to the explanation of a copy where it comes from, and how old it is. Immutable. */
 record SiteExplanation(RegistryState state) {
-    private static final ServiceName REPORTS = new ServiceName(Mirrors.NAMESPACE, Mirrors.SITES);
+    private static final ServiceName REPORTS = new ServiceName(SystemNames.NAMESPACE, Mirrors.SITES);
 
     Explanation addTo(Explanation explanation) {
         Optional<String> origin = Mirrors.origin(explanation.getInstance().getMetadataMap());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.metrics;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.config.site.FailoverReport;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.site.SiteReport;
@@ -75,7 +76,7 @@ final class SiteGauges {
     }
 
     private static Stream<InstanceRecord> reports(RegistryState registry, String name) {
-        ServiceEntry service = registry.catalog().service(new ServiceName(Mirrors.NAMESPACE, name));
+        ServiceEntry service = registry.catalog().service(new ServiceName(SystemNames.NAMESPACE, name));
         return service == null ? Stream.of() : service.instances().stream();
     }
 }

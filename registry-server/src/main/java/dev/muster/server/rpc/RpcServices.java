@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.xds.DiscoveryService;
 import dev.muster.core.catalog.ServiceEntry;
@@ -179,7 +180,7 @@ public final class RpcServices {
         });
         metrics.followStatus(cluster::status);
         metrics.followKeepers(() -> {
-            ServiceEntry keepers = backend.replica().state().catalog().service("muster", "keeper");
+            ServiceEntry keepers = backend.replica().state().catalog().service(SystemNames.NAMESPACE, SystemNames.KEEPERS);
             return keepers == null ? 0 : keepers.size();
         });
         metrics.followState(backend.replica()::state);

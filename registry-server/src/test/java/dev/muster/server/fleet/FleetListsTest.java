@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
+import dev.muster.config.system.SystemNames;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -211,7 +212,7 @@ final class FleetListsTest extends FleetFixture {
                 .extracting(InstanceCounts::getFailingChecks, InstanceCounts::getIdleChecks)
                 .containsExactly(0, 1);
 
-        leased("h", Checkers.NAMESPACE + "/" + Checkers.service(Check.groupOf(check)) + "/alpha");
+        leased("h", SystemNames.NAMESPACE + "/" + Checkers.service(Check.groupOf(check)) + "/alpha");
 
         assertThat(summary().getCounts())
                 .extracting(InstanceCounts::getFailingChecks, InstanceCounts::getIdleChecks)

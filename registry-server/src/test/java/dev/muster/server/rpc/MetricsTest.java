@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
+import dev.muster.config.system.SystemNames;
 import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -198,7 +199,7 @@ final class MetricsTest {
 
     private void addSite() {
         RegisterRequest.Builder report = Replicas.register(Mirrors.SITES, "east", 0).toBuilder();
-        report.getInstanceBuilder().getKeyBuilder().setNamespace(Mirrors.NAMESPACE);
+        report.getInstanceBuilder().getKeyBuilder().setNamespace(SystemNames.NAMESPACE);
         node.registry().register(report.build());
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.run;
 
+import dev.muster.config.system.SystemNames;
 import static dev.muster.testing.simulation.run.CheckedSite.instance;
 import static dev.muster.testing.simulation.run.CheckedSite.key;
 import static java.time.Duration.ofMinutes;
@@ -275,7 +276,7 @@ final class CheckerDecisionsTest {
     @Test
     void checkerThatSomebodyRemovesRegistersAgain() {
         start(1, "", "beta");
-        site.write(Change.deregister(InstanceKey.of(Checkers.NAMESPACE, Checkers.service("default"), "beta")));
+        site.write(Change.deregister(InstanceKey.of(SystemNames.NAMESPACE, Checkers.service("default"), "beta")));
         site.problems.put(1, ILL);
 
         becomes("down: HTTP 503, seen by beta", 6 + PROMISED_SECONDS);

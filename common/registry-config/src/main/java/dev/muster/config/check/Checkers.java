@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.config.check;
 
+import dev.muster.config.system.SystemNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,7 +9,6 @@ import java.util.regex.Pattern;
 
 /** How checkers are listed: as instances of {@code muster/checker.GROUP}. Only those that are up run checks. Stateless. */
 public final class Checkers {
-    public static final String NAMESPACE = "muster";
     public static final String DEFAULT_GROUP = "default";
 
     /** The entry of a checker's metadata with its {@link ServicePatterns}; absent for all services. */
@@ -39,7 +39,7 @@ public final class Checkers {
 
     /** Returns the group whose checkers a service lists; nothing for other services. */
     public static Optional<String> group(String namespace, String service) {
-        return namespace.equals(NAMESPACE) && service.startsWith(PREFIX)
+        return namespace.equals(SystemNames.NAMESPACE) && service.startsWith(PREFIX)
                 ? Optional.of(service.substring(PREFIX.length()))
                 : Optional.empty();
     }

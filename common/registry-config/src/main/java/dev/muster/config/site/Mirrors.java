@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.config.site;
 
+import dev.muster.config.system.SystemNames;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -8,7 +9,6 @@ import java.util.regex.Pattern;
 
 /** The names under which mirrors and their copies are listed. Stateless. */
 public final class Mirrors {
-    public static final String NAMESPACE = "muster";
 
     /** The service with a {@link SiteReport} for each other site. They have no lease, so they outlast the mirrors. */
     public static final String SITES = "mirror";
@@ -29,7 +29,7 @@ public final class Mirrors {
 
     private static final String OWNER_PREFIX = "mirror:";
     private static final Pattern SITE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
-    private static final Set<String> RESERVED = Set.of("default", "locks", NAMESPACE);
+    private static final Set<String> RESERVED = Set.of("default", "locks", SystemNames.NAMESPACE);
 
     private Mirrors() {}
 

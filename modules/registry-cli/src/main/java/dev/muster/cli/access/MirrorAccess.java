@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.access;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.client.AccessAdmin;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  */
 record MirrorAccess(AccessRole role) {
     /** By these leases the mirror knows a copy of this site whose metadata was replaced, and does not copy it again. */
-    private static final AccessRule LEASES = AccessRule.parse("read:" + Mirrors.NAMESPACE + "/" + Mirrors.LEASES);
+    private static final AccessRule LEASES = AccessRule.parse("read:" + SystemNames.NAMESPACE + "/" + Mirrors.LEASES);
 
     /** Patterns without a namespace mean the default one, as in the file of the mirror. */
     static MirrorAccess of(String site, List<String> services) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
+import dev.muster.config.system.BackupNames;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.Deadline;
 import dev.muster.client.InstanceStatus;
@@ -51,7 +52,7 @@ final class BackupRegistration implements AutoCloseable {
      */
     static BackupRegistration announce(Context context, MusterClient client, Path folder, long revision) {
         ServiceInstance instance =
-                BackupInstance.followed(folder).metadata(BackupInstance.REVISION, Long.toUnsignedString(revision));
+                BackupInstance.followed(folder).metadata(BackupNames.REVISION, Long.toUnsignedString(revision));
         Map<String, String> metadata = new TreeMap<>(instance.metadata());
         return new BackupRegistration(context, client.announce(instance), metadata, revision);
     }
@@ -72,7 +73,7 @@ final class BackupRegistration implements AutoCloseable {
             status = now;
             publishedRevision = revision;
             nextUpdate = context.deadline(UPDATE_INTERVAL);
-            metadata.put(BackupInstance.REVISION, Long.toUnsignedString(revision));
+            metadata.put(BackupNames.REVISION, Long.toUnsignedString(revision));
             var unused =
                     registration.updateAsync(InstanceUpdate.none().status(now).metadata(metadata));
         }

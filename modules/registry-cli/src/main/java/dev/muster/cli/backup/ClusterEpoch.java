@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
+import dev.muster.config.system.BackupNames;
+import dev.muster.config.system.SystemNames;
 import dev.muster.client.Consistency;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
@@ -18,8 +20,8 @@ final class ClusterEpoch {
      */
     static long ask(MusterClient client) {
         try {
-            return client.lookup(LookupQuery.of(BackupInstance.SERVICE)
-                            .namespace(BackupInstance.NAMESPACE)
+            return client.lookup(LookupQuery.of(BackupNames.SERVICE)
+                            .namespace(SystemNames.NAMESPACE)
                             .consistency(Consistency.LINEARIZABLE))
                     .position()
                     .epochId();

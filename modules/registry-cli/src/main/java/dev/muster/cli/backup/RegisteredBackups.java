@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
+import dev.muster.config.system.BackupNames;
+import dev.muster.config.system.SystemNames;
 import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.output.BackupLag;
 import dev.muster.cli.output.BackupReport;
@@ -54,13 +56,13 @@ public final class RegisteredBackups {
         return all.stream()
                 .filter(instance -> !isLast(instance) || !byId.containsKey(processId(instance)))
                 .map(instance ->
-                        report(instance, byId.getOrDefault(instance.id() + BackupInstance.LAST, instance), newest, now))
+                        report(instance, byId.getOrDefault(instance.id() + BackupNames.LAST, instance), newest, now))
                 .toList();
     }
 
     private static List<ServiceInstance> instances(MusterClient client) {
-        LookupResult found = client.lookup(LookupQuery.of(BackupInstance.SERVICE)
-                .namespace(BackupInstance.NAMESPACE)
+        LookupResult found = client.lookup(LookupQuery.of(BackupNames.SERVICE)
+                .namespace(SystemNames.NAMESPACE)
                 .withNotServing()
                 .consistency(Consistency.LOCAL));
         String epoch = Long.toHexString(found.position().epochId());
@@ -72,26 +74,26 @@ public final class RegisteredBackups {
     /** A restored cluster has the instances of the former one, whose backups are not its own. */
     private static ServiceInstance within(String epoch, ServiceInstance instance) {
         Map<String, String> metadata = new HashMap<>(instance.metadata());
-        if (metadata.getOrDefault(BackupInstance.EPOCH, epoch).equals(epoch)) {
+        if (metadata.getOrDefault(BackupNames.EPOCH, epoch).equals(epoch)) {
             return instance;
         }
-        metadata.remove(BackupInstance.LAST_GOOD);
-        metadata.remove(BackupInstance.REVISION);
+        metadata.remove(BackupNames.LAST_GOOD);
+        metadata.remove(BackupNames.REVISION);
         return instance.metadata(metadata);
     }
 
     private static boolean isLast(ServiceInstance instance) {
-        return instance.id().endsWith(BackupInstance.LAST);
+        return instance.id().endsWith(BackupNames.LAST);
     }
 
     private static String processId(ServiceInstance last) {
-        return last.id().substring(0, last.id().length() - BackupInstance.LAST.length());
+        return last.id().substring(0, last.id().length() - BackupNames.LAST.length());
     }
 
     /** {@code last} knows the last good backup if the process has not found one yet. */
     private static BackupReport report(ServiceInstance instance, ServiceInstance last, long newest, Instant now) {
         BackupLag lag = lag(instance, newest);
-        Optional<Duration> interval = parse(instance.metadata(), BackupInstance.INTERVAL, Duration::parse)
+        Optional<Duration> interval = parse(instance.metadata(), BackupNames.INTERVAL, Duration::parse)
                 .filter(BackupPlan::isInterval);
         if (interval.isEmpty()) {
             return isLast(instance) ? new EndedFollower(lag, ended("follow", instance)) : lag;
@@ -105,19 +107,19 @@ public final class RegisteredBackups {
                 lastGood,
                 age,
                 interval.get(),
-                number(instance, BackupInstance.FOREIGN),
+                number(instance, BackupNames.FOREIGN),
                 problem);
     }
 
     private static Optional<Instant> lastGood(ServiceInstance instance) {
-        return parse(instance.metadata(), BackupInstance.LAST_GOOD, Instant::parse);
+        return parse(instance.metadata(), BackupNames.LAST_GOOD, Instant::parse);
     }
 
     private static String problem(ServiceInstance instance, Duration interval, Duration age) {
         if (isLast(instance)) {
             return ended("run", instance);
         }
-        String reported = instance.metadata().getOrDefault(BackupInstance.PROBLEM, "");
+        String reported = instance.metadata().getOrDefault(BackupNames.PROBLEM, "");
         return reported.isEmpty() && age.compareTo(BackupPlan.maxAge(interval)) > 0
                 ? "too old (expected: one every " + Durations.rough(interval) + ")"
                 : reported;
@@ -131,12 +133,12 @@ public final class RegisteredBackups {
 
     private static BackupLag lag(ServiceInstance instance, long newest) {
         Map<String, String> metadata = instance.metadata();
-        long durable = number(instance, BackupInstance.REVISION);
+        long durable = number(instance, BackupNames.REVISION);
         // The update of the metadata creates a revision of its own, which does not count as missing.
         long ownUpdate = instance.listing().modifyRevision() > durable ? 1 : 0;
         return new BackupLag(
-                metadata.getOrDefault(BackupInstance.HOST, ""),
-                metadata.getOrDefault(BackupInstance.FOLDER, ""),
+                metadata.getOrDefault(BackupNames.HOST, ""),
+                metadata.getOrDefault(BackupNames.FOLDER, ""),
                 durable,
                 Math.max(0, newest - durable - ownUpdate),
                 instance.status() == InstanceStatus.DOWN);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
+import dev.muster.config.system.BackupNames;
 import dev.muster.cli.output.TerminalText;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
@@ -61,10 +62,10 @@ final class RegularBackupRegistration implements AutoCloseable {
                 .orElse(folder)
                 .metadata());
         if (result.foreign() > 0) {
-            metadata.put(BackupInstance.FOREIGN, Integer.toString(result.foreign()));
+            metadata.put(BackupNames.FOREIGN, Integer.toString(result.foreign()));
         }
         if (!result.problem().isEmpty()) {
-            metadata.put(BackupInstance.PROBLEM, shorten(TerminalText.line(result.problem())));
+            metadata.put(BackupNames.PROBLEM, shorten(TerminalText.line(result.problem())));
         }
         InstanceStatus status = result.problem().isEmpty() ? InstanceStatus.UP : InstanceStatus.DOWN;
         if (registration.state() == Registration.State.REFUSED) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.diagnosis;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.cli.doctor.Finding;
 import dev.muster.cli.doctor.Severity;
 import dev.muster.client.Consistency;
@@ -30,7 +31,7 @@ final class CheckFindings {
     static List<Finding> of(MusterClient client) {
         try {
             // Without checkers, all results are outdated.
-            boolean hasCheckers = client.services(Checkers.NAMESPACE, Consistency.LOCAL)
+            boolean hasCheckers = client.services(SystemNames.NAMESPACE, Consistency.LOCAL)
                     .anyMatch(each -> each.serving() > 0
                             && Checkers.group(each.namespace(), each.service()).isPresent());
             return hasCheckers ? read(client) : List.of();

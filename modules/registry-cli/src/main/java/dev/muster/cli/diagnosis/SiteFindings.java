@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.diagnosis;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.cli.doctor.Finding;
 import dev.muster.cli.doctor.Severity;
 import dev.muster.cli.output.SitesView;
@@ -41,7 +42,7 @@ final class SiteFindings {
                         "examine that site, the link and the credentials; 'muster mirror --dry-run FILE' tries them");
             case UNATTENDED ->
                 Optional.of("start 'muster mirror', or forget the site with 'muster services deregister --namespace "
-                        + Mirrors.NAMESPACE + " " + Mirrors.SITES + "/" + site.name() + "'");
+                        + SystemNames.NAMESPACE + " " + Mirrors.SITES + "/" + site.name() + "'");
         };
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.load;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.Key;
@@ -32,7 +33,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * when the client is closed. Thread-safe.
  */
 public final class AckedLoad implements AutoCloseable {
-    private static final String NAMESPACE = "muster";
     /** The instances are distributed over several services to keep their lists short. */
     private static final String SERVICE = "drill-";
 
@@ -118,7 +118,7 @@ public final class AckedLoad implements AutoCloseable {
     public static long missing(Collection<String> ids, MusterClient client) {
         Set<String> found = new HashSet<>();
         for (int i = 0; i < SERVICES; i++) {
-            client.lookup(LookupQuery.of(SERVICE + i).namespace(NAMESPACE).withNotServing())
+            client.lookup(LookupQuery.of(SERVICE + i).namespace(SystemNames.NAMESPACE).withNotServing())
                     .instances()
                     .forEach(instance -> found.add(instance.id()));
         }
@@ -152,7 +152,7 @@ public final class AckedLoad implements AutoCloseable {
             return;
         }
         long number = written++;
-        InstanceKey key = InstanceKey.of(NAMESPACE, SERVICE + number % SERVICES, "i-" + number);
+        InstanceKey key = InstanceKey.of(SystemNames.NAMESPACE, SERVICE + number % SERVICES, "i-" + number);
         // Nobody connects to this endpoint.
         ServiceInstance instance = ServiceInstance.of(key).endpoint("none", "127.0.0.1", 1);
         var unused = client.writeAsync(Change.register(instance)).whenComplete((result, failure) -> {

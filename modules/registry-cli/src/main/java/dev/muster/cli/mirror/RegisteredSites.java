@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.mirror;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.output.SitesView;
 import dev.muster.client.Consistency;
@@ -31,7 +32,7 @@ public final class RegisteredSites {
                 return SitesView.NONE;
             }
             boolean isAttended = !instances(client, "locks", Mirrors.LOCK).isEmpty();
-            List<FailoverReport> failovers = instances(client, Mirrors.NAMESPACE, Mirrors.FAILOVERS).stream()
+            List<FailoverReport> failovers = instances(client, SystemNames.NAMESPACE, Mirrors.FAILOVERS).stream()
                     .map(instance -> FailoverReport.of(instance.metadata()))
                     .toList();
             return new SitesView(sites, isAttended, failovers, now, "");
@@ -45,7 +46,7 @@ public final class RegisteredSites {
     }
 
     private static List<SiteReport> sites(MusterClient client) {
-        return instances(client, Mirrors.NAMESPACE, Mirrors.SITES).stream()
+        return instances(client, SystemNames.NAMESPACE, Mirrors.SITES).stream()
                 .map(each -> SiteReport.of(each.id(), each.status() == InstanceStatus.UP, each.metadata()))
                 .filter(report -> report.order() > 0)
                 .sorted(Comparator.comparingInt(SiteReport::order))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
+import dev.muster.config.system.BackupNames;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -94,7 +95,7 @@ final class RegularBackupsOfRealClustersTest {
         await().pollInterval(Duration.ofMillis(100))
                 .until(() -> observer.run("services", "get", "backup", "--namespace", "muster")
                         .data()
-                        .contains(BackupInstance.LAST + " "));
+                        .contains(BackupNames.LAST + " "));
         shell.stop.request();
         return running.join();
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.checker;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
@@ -34,7 +35,7 @@ final class Membership {
         this.options = options;
         this.log = log;
         this.registration = client.announce(options.instance());
-        this.view = client.view(Checkers.NAMESPACE, Checkers.service(options.group()));
+        this.view = client.view(SystemNames.NAMESPACE, Checkers.service(options.group()));
     }
 
     /** Returns whether the group has changed. Throws if the registration has ended for good. */

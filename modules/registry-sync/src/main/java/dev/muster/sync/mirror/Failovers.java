@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.mirror;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.site.FailoverReport;
 import dev.muster.config.site.Mirrors;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Decides which instances of other sites the local services should have. Not thread-safe. */
 final class Failovers {
-    static final ServiceName REPORTS = new ServiceName(Mirrors.NAMESPACE, Mirrors.FAILOVERS);
+    static final ServiceName REPORTS = new ServiceName(SystemNames.NAMESPACE, Mirrors.FAILOVERS);
 
     private final Sites sites;
     private final List<Source> sources;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.mirror;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.client.Position;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
@@ -19,7 +20,7 @@ import java.util.Set;
  */
 final class MirrorLeases {
     /** A client does not tell the lease of its session. So each process registers an instance here. */
-    static final ServiceName SERVICE = new ServiceName(Mirrors.NAMESPACE, Mirrors.LEASES);
+    static final ServiceName SERVICE = new ServiceName(SystemNames.NAMESPACE, Mirrors.LEASES);
 
     private static final int MAX_LEASES = 1_024;
 

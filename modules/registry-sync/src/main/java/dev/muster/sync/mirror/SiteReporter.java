@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.mirror;
 
+import dev.muster.config.system.SystemNames;
 import com.google.common.base.Ascii;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.MusterException;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the contact with one site, for the registry and the log. Not thread-safe. */
 final class SiteReporter {
-    static final ServiceName REPORTS = new ServiceName(Mirrors.NAMESPACE, Mirrors.SITES);
+    static final ServiceName REPORTS = new ServiceName(SystemNames.NAMESPACE, Mirrors.SITES);
 
     private static final int MAX_PROBLEM_CHARS = 600;
     private static final String NOT_LISTED = "its services cannot be listed, so new ones are not found";

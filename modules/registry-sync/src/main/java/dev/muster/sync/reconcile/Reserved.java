@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.reconcile;
 
+import dev.muster.config.system.SystemNames;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Checkers;
 import dev.muster.core.name.ServiceName;
@@ -12,7 +13,7 @@ public final class Reserved {
     private Reserved() {}
 
     public static boolean isNamespace(String namespace) {
-        return namespace.equals(Checkers.NAMESPACE) || namespace.equals(ServiceName.LOCKS_NAMESPACE);
+        return namespace.equals(SystemNames.NAMESPACE) || namespace.equals(ServiceName.LOCKS_NAMESPACE);
     }
 
     public static boolean isMetadataKey(String key) {

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.config.system;
+
+
+/** The service {@code muster/backup}, in which each folder with backups is an instance, and the keys of its metadata. */
+public final class BackupNames {
+
+    public static final String SERVICE = "backup";
+
+    public static final String FOLDER = "folder";
+    public static final String HOST = "host";
+    /** The newest durable revision in the folder. */
+    public static final String REVISION = "revision";
+
+    /** The time between two regular backups. Followed backups have none. */
+    public static final String INTERVAL = "interval";
+    /** When the newest good regular backup was started. */
+    public static final String LAST_GOOD = "last-good";
+    /** The id of the epoch of that backup, in hexadecimal digits. Release 0.3.0 does not write it. */
+    public static final String EPOCH = "epoch";
+    /** The number of regular backups of other epochs in the folder; absent if there are none. */
+    public static final String FOREIGN = "foreign";
+    /** Why the last regular backup failed. */
+    public static final String PROBLEM = "problem";
+
+    /** Ends the id of the instances that stay when their process ends. */
+    public static final String LAST = "-last";
+
+private BackupNames() {}
+}
