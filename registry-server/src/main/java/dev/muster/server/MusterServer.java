@@ -327,7 +327,7 @@ public final class MusterServer implements AutoCloseable {
         return new StandbySite(
                 identity,
                 config.standby().stream().map(HostPort::toString).toList(),
-                calls::identifyPatiently,
+                calls::identifyWithLongTimeout,
                 calls::statusUnlessSilent);
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemoryBudget {
     /** After this time an answer that the client has not taken is ended, if another one needs the memory. */
-    public static final Duration PATIENCE = Duration.ofSeconds(30);
+    public static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     /** Answers up to this size have a reserve, so that a few large ones do not stop them. */
     public static final int SMALL_ANSWER_BYTES = 128 * 1024;
@@ -158,7 +158,7 @@ public final class MemoryBudget {
     /**
      * Takes memory for an answer. Returns null if there is no room.
      *
-     * @param end has to end the answer. Runs at most once, on any thread, when a demand finds no room after {@link #PATIENCE}
+     * @param end has to end the answer. Runs at most once, on any thread, when a demand finds no room after {@link #STALL_TIMEOUT}
      */
     public @Nullable Share forAnswer(long bytes, Runnable end) {
         Answer answer = new Answer(bytes, end);
@@ -211,7 +211,7 @@ public final class MemoryBudget {
     private synchronized List<Answer> takeOverdue() {
         long now = nanos.getAsLong();
         List<Answer> overdue = answers.stream()
-                .takeWhile(answer -> now - answer.since >= PATIENCE.toNanos())
+                .takeWhile(answer -> now - answer.since >= STALL_TIMEOUT.toNanos())
                 .toList();
         overdue.forEach(answers::remove);
         return overdue;

@@ -58,7 +58,7 @@ final class MemoryBudgetTest {
     void anOverdueAnswerIsEndedOnceAndOnlyIfAnotherNeedsItsMemory() {
         List<String> ended = new ArrayList<>();
         assertThat(budget.forAnswer(500 * MB, () -> ended.add("old"))).isNotNull();
-        nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
+        nanos.addAndGet(MemoryBudget.STALL_TIMEOUT.toNanos());
         assertThat(budget.forAnswer(MB, () -> ended.add("new"))).isNotNull();
         assertThat(ended).isEmpty();
 

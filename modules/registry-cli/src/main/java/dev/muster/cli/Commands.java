@@ -27,7 +27,7 @@ import dev.muster.cli.services.ExplainCommand;
 import dev.muster.cli.services.HostsCommand;
 import dev.muster.cli.services.LossesCommand;
 import dev.muster.cli.services.ServicesCommand;
-import dev.muster.cli.setup.TourCommand;
+import dev.muster.cli.setup.InternalCommands;
 import dev.muster.cli.standby.StandbyCommand;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -92,7 +92,7 @@ final class Commands {
         define(CommandTopic.DAEMONS, "mirror", () -> new MirrorCommand(context));
         define(CommandTopic.INSTALLATION, "archive", ArchiveCommand::new);
         define(CommandTopic.INSTALLATION, "version", () -> new VersionCommand(context));
-        define(CommandTopic.INSTALLATION, "tour", () -> new TourCommand(context));
+        define(CommandTopic.INSTALLATION, "tour", () -> new InternalCommands(context));
         define(CommandTopic.INSTALLATION, COMPLETION, () -> new CompletionCommand(context, top));
     }
 

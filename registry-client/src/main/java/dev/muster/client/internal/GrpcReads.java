@@ -80,7 +80,7 @@ final class GrpcReads {
     private void askOtherNodesSoon(Duration timeout, PendingRead read) {
         long deadline = loop.nanoTime() + timeout.toNanos();
         EventLoop.Timer timer = loop.schedule(timeout.dividedBy(4), () -> {
-            var unused = calls.race(deadline, node -> node.call(LOOKUP, read.request()))
+            var unused = calls.hedge(deadline, node -> node.call(LOOKUP, read.request()))
                     .thenAccept(read.answer()::complete);
         });
         Futures.whenDone(read.answer(), (answer, failure) -> timer.cancel());

@@ -11,18 +11,18 @@ import java.util.concurrent.TimeUnit;
  * Writes to a connection, and closes it if the client does not read. Such a client holds buffers, and the state from which its answer
  * comes. Confined to the thread of the connection.
  *
- * <p>The client may keep the node waiting for {@link MemoryBudget#PATIENCE}. What it takes earns that time back, so a client that reads
+ * <p>The client may keep the node waiting for {@link MemoryBudget#STALL_TIMEOUT}. What it takes earns that time back, so a client that reads
  * a byte now and then is closed, too.
  */
 final class ResponseWriter {
     /** A client that reads this fast is never closed. */
     static final int MIN_BYTES_PER_SECOND = 50_000;
 
-    private static final long PATIENCE_NANOS = MemoryBudget.PATIENCE.toNanos();
+    private static final long STALL_TIMEOUT_NANOS = MemoryBudget.STALL_TIMEOUT.toNanos();
 
     private final Channel channel;
     private final MemoryBudget budget;
-    private long patienceNanos = PATIENCE_NANOS;
+    private long remainingNanos = STALL_TIMEOUT_NANOS;
 
     ResponseWriter(Channel channel, MemoryBudget budget) {
         this.channel = channel;
@@ -38,7 +38,7 @@ final class ResponseWriter {
         written.addListener(done -> {
             if (done.isSuccess()) {
                 long earned = TimeUnit.SECONDS.toNanos(bytes) / MIN_BYTES_PER_SECOND;
-                patienceNanos = Math.min(PATIENCE_NANOS, patienceNanos + earned);
+                remainingNanos = Math.min(STALL_TIMEOUT_NANOS, remainingNanos + earned);
                 whenSent.run();
             } else {
                 close();
@@ -48,9 +48,9 @@ final class ResponseWriter {
 
     private void await(ChannelFuture written, int bytes) {
         MemoryBudget.Share share = budget.force(bytes, () -> {});
-        ScheduledFuture<?> timer = channel.eventLoop().schedule(this::close, patienceNanos, TimeUnit.NANOSECONDS);
+        ScheduledFuture<?> timer = channel.eventLoop().schedule(this::close, remainingNanos, TimeUnit.NANOSECONDS);
         written.addListener(done -> {
-            patienceNanos = timer.getDelay(TimeUnit.NANOSECONDS);
+            remainingNanos = timer.getDelay(TimeUnit.NANOSECONDS);
             timer.cancel(false);
             share.close();
         });

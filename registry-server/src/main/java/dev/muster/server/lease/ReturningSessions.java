@@ -19,7 +19,7 @@ final class ReturningSessions {
     /** Longer than a client waits for one node and pauses before it tries the next one. */
     static final Duration WINDOW = Duration.ofSeconds(5);
 
-    /** A large fleet can keep itself from returning for longer than the window. Each absent session justifies this time. */
+    /** A reconnect storm can last longer than the window. Each absent session justifies this time. */
     static final Duration TIME_OF_SESSION = Duration.ofMillis(5);
 
     /** No return lasts longer, from the start of the term. */
@@ -54,12 +54,12 @@ final class ReturningSessions {
             absent.clear();
             return false;
         }
-        long patience = absent.size() < FLEET ? 0 : absent.size() * TIME_OF_SESSION.toNanos();
+        long gracePeriod = absent.size() < FLEET ? 0 : absent.size() * TIME_OF_SESSION.toNanos();
         if (returns.size() < FLEET) {
-            return now - termStart < patience;
+            return now - termStart < gracePeriod;
         }
         // The last clients of a long return have failed most often, and come slowly.
         long tail = Math.max(WINDOW.toNanos(), (returns.element() - termStart) / 2);
-        return now - returns.element() < Math.max(tail, patience);
+        return now - returns.element() < Math.max(tail, gracePeriod);
     }
 }

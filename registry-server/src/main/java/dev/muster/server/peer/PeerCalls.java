@@ -65,7 +65,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
     }
 
     /** Like {@link #identify}, but waits as long as for a status: for a node that is far away or busy, and is asked rarely. */
-    public CompletableFuture<IdentifyResponse> identifyPatiently(String address, IdentifyRequest request) {
+    public CompletableFuture<IdentifyResponse> identifyWithLongTimeout(String address, IdentifyRequest request) {
         return identify(address, request, STATUS_TIMEOUT);
     }
 

@@ -85,7 +85,7 @@ public final class RpcServer implements AutoCloseable {
         this.localCalls = services.startLocalCalls(tracer);
         this.xds = new XdsConnections(
                 services.contact(),
-                services.dismissals(),
+                services.streamCloser(),
                 new ConnectionRefusals(services::clusterSize, platform::nanos));
         IntSupplier maxConnections =
                 () -> Math.min(config.maxConnections(), FileDescriptors.CLIENT_PORT.maxConnections());

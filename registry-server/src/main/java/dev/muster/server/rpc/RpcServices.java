@@ -9,7 +9,7 @@ import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.Connector;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
-import dev.muster.server.replica.Dismissals;
+import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.MajorityContact;
 import dev.muster.server.rpc.access.AccessDryRun;
 import dev.muster.server.rpc.access.AccessInterceptor;
@@ -72,7 +72,7 @@ public final class RpcServices {
     private final AccessDryRun dryRun;
     private final LocalReads localReads;
     private final MajorityContact contact;
-    private final Dismissals dismissals;
+    private final PartitionStreamCloser streamCloser;
     private final MethodRegistry methods = new MethodRegistry();
 
     /** The services that have to end their calls when the node stops. */
@@ -99,7 +99,7 @@ public final class RpcServices {
         this.dryRun = new AccessDryRun(platform::epochMillis);
         this.localReads = new LocalReads(node.info().node(), authenticator, certificates, rates, dryRun);
         this.contact = new MajorityContact(platform::nanos);
-        this.dismissals = new Dismissals(contact, platform::nanos);
+        this.streamCloser = new PartitionStreamCloser(contact, platform::nanos);
         methods.add(healthReporter.service());
         methods.add(new PeerService(node.peers(), null, unary), tls.nodesOnly(), callers);
     }
@@ -133,12 +133,12 @@ public final class RpcServices {
         SessionService sessions = new SessionService(new SessionService.Dependencies(
                 info, backend.replica(), reads, backend.keepAlives(), platform, denials, dryRun, rates));
         BackupsService backups =
-                new BackupsService(info, backend.replica(), reads, backend.entries(), dismissals, metrics::onBackup);
+                new BackupsService(info, backend.replica(), reads, backend.entries(), streamCloser, metrics::onBackup);
         // Encoding the explanations of a large service takes seconds, in which the threads for replies would send no
         // renewals.
         EventLoop explaining = platform.newLoop("explain");
         services.addAll(List.of(backups, sessions, explaining));
-        WatchService watches = new WatchService(info, backend, dismissals, platform::withTimeout, denials);
+        WatchService watches = new WatchService(info, backend, streamCloser, platform::withTimeout, denials);
         ClusterService cluster = new ClusterService(
                 node,
                 backend,
@@ -166,7 +166,7 @@ public final class RpcServices {
                 cluster,
                 watches,
                 new AccessService(backend.replica(), backend.freshness(), writes, dryRun, unary),
-                new EventsService(backend.events(), reads, dismissals, unary),
+                new EventsService(backend.events(), reads, streamCloser, unary),
                 backups)) {
             methods.add(service, callers, forwarder, limiter, access);
         }
@@ -175,7 +175,7 @@ public final class RpcServices {
         healthReporter.follow(backend.replica());
         contact.follow(healthReporter::isReady);
         loop.every(READINESS_INTERVAL, () -> {
-            dismissals.check();
+            streamCloser.check();
             healthReporter.report(backend.replica());
         });
         metrics.followStatus(cluster::status);
@@ -217,8 +217,8 @@ public final class RpcServices {
     }
 
     /** Ends streams while this node is cut off. */
-    Dismissals dismissals() {
-        return dismissals;
+    PartitionStreamCloser streamCloser() {
+        return streamCloser;
     }
 
     /** The number of members; 0 before {@link #serve}. */

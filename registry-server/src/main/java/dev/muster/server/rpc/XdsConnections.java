@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
-import dev.muster.server.replica.Dismissals;
+import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.MajorityContact;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -33,14 +33,14 @@ final class XdsConnections implements ServerInterceptor {
     static final Duration STAY = Duration.ofSeconds(30);
 
     private final MajorityContact contact;
-    private final Dismissals dismissals;
+    private final PartitionStreamCloser streamCloser;
     private final ConnectionRefusals refusals;
     /** All connections of the port, because the first call shows only later which of them are for xDS. */
     private final Map<SocketAddress, Channel> connections = new ConcurrentHashMap<>();
 
-    XdsConnections(MajorityContact contact, Dismissals dismissals, ConnectionRefusals refusals) {
+    XdsConnections(MajorityContact contact, PartitionStreamCloser streamCloser, ConnectionRefusals refusals) {
         this.contact = contact;
-        this.dismissals = dismissals;
+        this.streamCloser = streamCloser;
         this.refusals = refusals;
     }
 
@@ -73,7 +73,7 @@ final class XdsConnections implements ServerInterceptor {
             }
         };
         ServerCall.Listener<Q> listener = next.startCall(observed, headers);
-        Dismissals.Stay stay = dismissals.add(STAY, cutOff -> dismiss(client));
+        PartitionStreamCloser.Stay stay = streamCloser.add(STAY, cutOff -> dismiss(client));
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
             public void onCancel() {

@@ -82,7 +82,7 @@ final class BudgetInterceptorTest {
         assertThatThrownBy(this::lookup)
                 .hasMessageStartingWith("RESOURCE_EXHAUSTED: this node has no memory for an answer");
         assertThat(disconnected).isEmpty();
-        nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
+        nanos.addAndGet(MemoryBudget.STALL_TIMEOUT.toNanos());
         assertThatThrownBy(this::lookup).hasMessageStartingWith("RESOURCE_EXHAUSTED");
         assertThat(disconnected).hasSize(1);
 

@@ -9,7 +9,7 @@ import dev.muster.server.health.NodeHealth;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
-import dev.muster.server.replica.Dismissals;
+import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.MajorityContact;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.ScriptedReplica;
@@ -120,7 +120,7 @@ final class CutOffStreamsTest {
         cutOff();
 
         TestStream<WatchRequest, WatchResponse> watch = watch();
-        loop.advance(Dismissals.MIN_STAY.minus(MARGIN));
+        loop.advance(PartitionStreamCloser.MIN_STAY.minus(MARGIN));
         assertThat(watch.take(WatchResponse::hasSnapshot).getSnapshot().getInstancesCount())
                 .isOne();
         assertThat(watch.ended).isNotDone();
@@ -136,7 +136,7 @@ final class CutOffStreamsTest {
         TestStream<WatchRequest, WatchResponse> watch = watch();
 
         replica.regainsReadiness();
-        loop.advance(Dismissals.MIN_STAY.multipliedBy(2));
+        loop.advance(PartitionStreamCloser.MIN_STAY.multipliedBy(2));
 
         assertThat(watch.ended).isNotDone();
     }

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.IoThreads;
 import dev.muster.server.Hang;
-import dev.muster.server.replica.Dismissals;
+import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.MajorityContact;
 import dev.muster.v1.WatchGrpc;
 import dev.muster.v1.WatchRequest;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 final class XdsConnectionsTest {
     private final AtomicLong nanos = new AtomicLong();
     private final MajorityContact contact = new MajorityContact(nanos::get);
-    private final Dismissals dismissals = new Dismissals(contact, nanos::get);
+    private final PartitionStreamCloser streamCloser = new PartitionStreamCloser(contact, nanos::get);
     private final IoThreads thread = new IoThreads("test", 1);
     private volatile boolean ready = true;
     private volatile boolean hasState = true;
@@ -46,7 +46,7 @@ final class XdsConnectionsTest {
     void start() throws IOException {
         contact.follow(() -> ready);
         XdsConnections connections =
-                new XdsConnections(contact, dismissals, new ConnectionRefusals(() -> members, nanos::get));
+                new XdsConnections(contact, streamCloser, new ConnectionRefusals(() -> members, nanos::get));
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .channelFactory(() ->
                         new BoundedServerChannel(() -> 100, new MemoryBudget(256 << 20, () -> 0), connections::admit))
@@ -148,7 +148,7 @@ final class XdsConnectionsTest {
 
     private void advance(Duration time) {
         nanos.addAndGet(time.toNanos());
-        dismissals.check();
+        streamCloser.check();
     }
 
     private TestStream<WatchRequest, WatchResponse> open() {

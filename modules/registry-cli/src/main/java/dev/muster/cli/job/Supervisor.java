@@ -28,7 +28,7 @@ public final class Supervisor {
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
 
     /** After this time, the user learns why {@code muster lock} does not end. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration NOTICE_DELAY = Duration.ofSeconds(10);
 
     private static final int NAMED_PROCESSES = 5;
 
@@ -72,7 +72,7 @@ public final class Supervisor {
             job.killAfter(held.plus(timeForTheEnd()));
             if (job.leftBehind().isEmpty()) {
                 firstRan = nanoTime.getAsLong();
-            } else if (!explained && since(firstRan).compareTo(PATIENCE) >= 0) {
+            } else if (!explained && since(firstRan).compareTo(NOTICE_DELAY) >= 0) {
                 explained = true;
                 messages.accept("the command has ended; the lock " + lock.name()
                         + " is held until the processes that it has started end, too: " + names(job.leftBehind()));
@@ -98,7 +98,7 @@ public final class Supervisor {
         long begin = nanoTime.getAsLong();
         boolean explained = false;
         for (job.kill(); job.poll(); job.kill()) {
-            if (!explained && since(begin).compareTo(PATIENCE) >= 0) {
+            if (!explained && since(begin).compareTo(NOTICE_DELAY) >= 0) {
                 explained = true;
                 messages.accept("processes of the command cannot be killed, and may run without the lock " + lock.name()
                         + "; see whether they belong to another user or wait for a device");

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one check: waits, probes, and writes what the {@link Situation} decides. Each write directly follows a probe, so nothing old is
+ * Runs one check: waits, probes, and writes what the {@link CheckEvaluation} decides. Each write directly follows a probe, so nothing old is
  * ever written. Every checker of the group has a cycle for the check, also one without a role, so that a successor knows the past of
  * the instance. Confined to the loop.
  */
@@ -205,7 +205,7 @@ final class CheckCycle implements Runnable {
             context.guard().fellSilent(host, now);
         }
         long asked = Math.max(askedSince, context.membership().since());
-        Decision decision = new Situation(
+        Decision decision = new CheckEvaluation(
                         probed.check(),
                         listed,
                         roles,

@@ -20,7 +20,7 @@ final class Membership {
     /** Nodes confirm views every 3 s. Shorter than the lease, so that a checker stops before others take its checks. */
     private static final Duration MAX_AGE = Duration.ofSeconds(8);
 
-    private static final long PATIENCE_MILLIS = 5_000;
+    private static final long GRACE_MILLIS = 5_000;
 
     private final Registration registration;
     private final ServiceView view;
@@ -52,10 +52,10 @@ final class Membership {
         Optional<ServiceSnapshot> list = view.current();
         if (!hasContact
                 || list.orElseThrow().all().stream().anyMatch(each -> each.id().equals(options.name()))) {
-            nextRepair = now + PATIENCE_MILLIS;
+            nextRepair = now + GRACE_MILLIS;
         } else if (now >= nextRepair) {
             // Somebody has removed the instance. The client notices that with an update, and registers it again.
-            nextRepair = now + PATIENCE_MILLIS;
+            nextRepair = now + GRACE_MILLIS;
             var unused = registration.updateAsync(InstanceUpdate.none().status(InstanceStatus.UP));
         }
         Group before = group;
@@ -75,7 +75,7 @@ final class Membership {
             log.tell(options.name()
                     + (hasContact ? " is registered, and runs checks" : " has lost the registry, and runs no checks"));
         }
-        if (!hasContact && now - since >= PATIENCE_MILLIS) {
+        if (!hasContact && now - since >= GRACE_MILLIS) {
             log.warn(
                     CheckerLog.Topic.CONTACT,
                     "waiting for the registry: "

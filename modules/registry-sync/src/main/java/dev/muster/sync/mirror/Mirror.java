@@ -30,7 +30,7 @@ public final class Mirror {
     public static final long TICK_MILLIS = 50;
 
     private static final long SWEEP_MILLIS = 500;
-    private static final long PATIENCE_MILLIS = 5_000;
+    private static final long GRACE_MILLIS = 5_000;
 
     /**
      * The way to one cluster.
@@ -163,7 +163,7 @@ public final class Mirror {
         failovers.sweep(now, this::compareSoon);
         reporters.forEach(reporter -> reporter.update(now, writer));
         compareSoon(SiteReporter.REPORTS);
-        if (now >= PATIENCE_MILLIS) {
+        if (now >= GRACE_MILLIS) {
             warn(now);
         }
     }

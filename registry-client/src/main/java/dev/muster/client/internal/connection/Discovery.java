@@ -3,7 +3,7 @@ package dev.muster.client.internal.connection;
 
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
-import dev.muster.client.internal.loop.PatientTimer;
+import dev.muster.client.internal.loop.LagAwareTimer;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Member;
 import dev.muster.v1.MembersRequest;
@@ -96,7 +96,7 @@ public final class Discovery {
     private void schedule() {
         cancel();
         if (!closed && !requestPending) {
-            timer = PatientTimer.start(
+            timer = LagAwareTimer.start(
                     loop, interval.plusNanos(random.nextLong(interval.toNanos())), this::requestMembers);
         }
     }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>All nodes report another cluster. The client then accepts any cluster that was not replaced.
- *   <li>The streams have failed for {@link #PATIENCE}, no node of the cluster is ready, and another cluster proves to be its
+ *   <li>The streams have failed for {@link #OUTAGE_TIMEOUT}, no node of the cluster is ready, and another cluster proves to be its
  *       successor ({@link Epoch#whyNoSuccessorOf}). This needs no answer from nodes that are gone.
  * </ul>
  *
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HomeCluster {
     /** Far longer than an election, so that a failover does not move the client to a copy that runs beside its cluster. */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(10);
 
     /** The pause between two surveys. */
     static final Duration SURVEY_PAUSE = Duration.ofSeconds(2);
@@ -83,7 +83,7 @@ public final class HomeCluster {
         private boolean logged;
 
         Outage(long now) {
-            nextSurveyNanos = now + PATIENCE.toNanos();
+            nextSurveyNanos = now + OUTAGE_TIMEOUT.toNanos();
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * {@linkplain Race Races} for operations that the leader executes. They begin at the leader if the client may use its address, which
+ * {@linkplain HedgedCall Hedged calls} for operations that the leader executes. They begin at the leader if the client may use its address, which
  * saves the way through a follower. Confined to the event loop.
  */
 public final class LeaderCalls {
@@ -25,35 +25,35 @@ public final class LeaderCalls {
     private final EventLoop loop;
     private final NodePool nodePool;
     private final UnaryCalls calls;
-    private final AnswerGuard guard;
-    private final Race.Route route = new ToLeader();
+    private final ClusterIdentityCheck guard;
+    private final HedgedCall.Route route = new ToLeader();
 
     /** The last leader that a node has named. */
     private String leader = "";
 
-    /** A leader at which a race was lost is not asked first for some time. Other nodes may reach it although this client does not. */
+    /** A leader that another node has outrun is not asked first for some time. Other nodes may reach it although this client does not. */
     private String slowLeader = "";
 
     private long slowUntil;
     private String lastWinner = "";
     private long wonNanos;
 
-    LeaderCalls(EventLoop loop, NodePool nodePool, UnaryCalls calls, AnswerGuard guard) {
+    LeaderCalls(EventLoop loop, NodePool nodePool, UnaryCalls calls, ClusterIdentityCheck guard) {
         this.loop = loop;
         this.nodePool = nodePool;
         this.calls = calls;
         this.guard = guard;
     }
 
-    /** Like {@link UnaryCalls#race(long, Function)}. */
-    public <R> CompletableFuture<R> race(long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
-        return race(loop.nanoTime(), deadlineNanos, operation);
+    /** Like {@link UnaryCalls#hedge(long, Function)}. */
+    public <R> CompletableFuture<R> hedge(long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
+        return hedge(loop.nanoTime(), deadlineNanos, operation);
     }
 
-    /** A race for an operation that waits at the node. Before {@code dueNanos} only a failure makes it ask another node. */
-    public <R> CompletableFuture<R> race(
+    /** A hedged call for an operation that waits at the node. Before {@code dueNanos} only a failure makes it ask another node. */
+    public <R> CompletableFuture<R> hedge(
             long dueNanos, long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
-        return calls.race(new Race.Plan(route, dueNanos, deadlineNanos), operation);
+        return calls.hedge(new HedgedCall.Plan(route, dueNanos, deadlineNanos), operation);
     }
 
     /** Records the address of the leader according to an answer. */
@@ -61,7 +61,7 @@ public final class LeaderCalls {
         leader = address;
     }
 
-    /** Returns whether the node at which the next race begins has just ended one. */
+    /** Returns whether the node at which the next hedged call begins has just ended one. */
     public boolean hasJustAnswered() {
         return lastWinner.equals(route.first()) && loop.nanoTime() - wonNanos < RECENTLY.toNanos();
     }
@@ -82,7 +82,7 @@ public final class LeaderCalls {
      */
     public <R> CompletableFuture<R> unlessOtherCluster(Node node, Supplier<CompletableFuture<R>> call) {
         CompletableFuture<R> answer =
-                guard.doubts(node.address()) ? check(node).thenCompose(admitted -> call.get()) : call.get();
+                guard.needsCheck(node.address()) ? check(node).thenCompose(admitted -> call.get()) : call.get();
         return answer.exceptionallyCompose(
                 failure -> Futures.hasReason(failure, Reason.CONFLICT) && !guard.knows(node.address())
                         ? check(node).thenCompose(admitted -> CompletableFuture.failedFuture(failure))
@@ -102,7 +102,7 @@ public final class LeaderCalls {
         return UnaryCalls.askForStatus(node).thenApply(StatusResponse::getHeader);
     }
 
-    /** The failure after which a race continues at another node. */
+    /** The failure after which a hedged call continues at another node. */
     public static MusterException otherCluster(Node node) {
         return new MusterException(
                 Reason.WRONG_CLUSTER,
@@ -111,7 +111,7 @@ public final class LeaderCalls {
                         + " client uses; start the nodes of its cluster, or restart this process");
     }
 
-    private final class ToLeader implements Race.Route {
+    private final class ToLeader implements HedgedCall.Route {
         @Override
         public String first() {
             boolean slow = leader.equals(slowLeader) && slowUntil - loop.nanoTime() > 0;

@@ -2,7 +2,7 @@
 package dev.muster.client.internal.connection;
 
 import dev.muster.client.internal.loop.EventLoop;
-import dev.muster.client.internal.loop.PatientTimer;
+import dev.muster.client.internal.loop.LagAwareTimer;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.v1.Reason;
@@ -78,11 +78,11 @@ public final class NodeStream<Q, R> {
         }
     }
 
-    /** Ends the stream as failed unless a frame arrives in time, by a {@link PatientTimer}. Replaces an earlier limit. */
+    /** Ends the stream as failed unless a frame arrives in time, by a {@link LagAwareTimer}. Replaces an earlier limit. */
     public void expectFrameWithin(Duration time) {
         cancelSilenceTimer();
         if (!ended) {
-            silenceTimer = PatientTimer.start(
+            silenceTimer = LagAwareTimer.start(
                     loop,
                     time,
                     () -> fail(new CallFailure(

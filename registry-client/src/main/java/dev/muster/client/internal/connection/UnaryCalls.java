@@ -45,7 +45,7 @@ public final class UnaryCalls {
      */
     private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(100);
 
-    /** After this time the races that wait for a connection try by themselves once. */
+    /** After this time the hedged calls that wait for a connection try by themselves once. */
     private static final Duration RECONNECTION_TIME = Duration.ofSeconds(10);
 
     private static final Duration RECENTLY = Duration.ofSeconds(1);
@@ -54,14 +54,14 @@ public final class UnaryCalls {
     private final NodePool nodePool;
     private final Duration timeout;
     private final RandomGenerator random;
-    private final AnswerGuard guard;
+    private final ClusterIdentityCheck guard;
     private final LeaderCalls leader;
-    private final Race.Route toHome = new ToHome();
+    private final HedgedCall.Route toHome = new ToHome();
 
     /** This field and those below are confined to the event loop. */
     private final Set<Call<?, ?>> activeCalls = new LinkedHashSet<>();
 
-    private final Set<Race<?>> races = new LinkedHashSet<>();
+    private final Set<HedgedCall<?>> hedgedCalls = new LinkedHashSet<>();
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
     /** The addresses to which a connection has failed since any node has last answered. */
     private final Set<String> unreachable = new HashSet<>();
@@ -71,7 +71,7 @@ public final class UnaryCalls {
     private long answeredNanos;
     private boolean closed;
 
-    /** The node of one attempt of a {@link #race}. */
+    /** The node of one attempt of a {@link #hedge}. */
     public interface Node {
         String address();
 
@@ -81,7 +81,7 @@ public final class UnaryCalls {
 
     public UnaryCalls(
             EventLoop loop, NodePool nodePool, Duration timeout, RandomGenerator random, Supplier<HomeCluster> home) {
-        this.guard = new AnswerGuard(home, nodePool);
+        this.guard = new ClusterIdentityCheck(home, nodePool);
         this.loop = loop;
         this.nodePool = nodePool;
         this.timeout = timeout;
@@ -89,7 +89,7 @@ public final class UnaryCalls {
         this.leader = new LeaderCalls(loop, nodePool, this, guard);
     }
 
-    /** Returns the races that begin at the leader. */
+    /** Returns the hedged calls that begin at the leader. */
     public LeaderCalls leader() {
         return leader;
     }
@@ -125,7 +125,7 @@ public final class UnaryCalls {
             return CompletableFuture.completedFuture(null);
         }
         if (probe.isDone()) {
-            probe = race(loop.nanoTime() + timeout.toNanos() / 2, UnaryCalls::askForStatus);
+            probe = hedge(loop.nanoTime() + timeout.toNanos() / 2, UnaryCalls::askForStatus);
         }
         return probe;
     }
@@ -134,13 +134,13 @@ public final class UnaryCalls {
         return node.call(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 
-    /** While no node can be reached, all races wait for one that looks for a node. Empty if a race can try by itself. */
+    /** While no node can be reached, all hedged calls wait for one that looks for a node. Empty if a hedged call can try by itself. */
     private Optional<CompletableFuture<?>> reconnection() {
         if (!unreachable.containsAll(nodePool.addresses())) {
             return Optional.empty();
         }
         if (reconnection.isDone()) {
-            reconnection = race(
+            reconnection = hedge(
                     plan(loop.nanoTime() + RECONNECTION_TIME.toNanos()), UnaryCalls::askForStatus, Optional::empty);
         }
         return Optional.of(reconnection);
@@ -157,39 +157,39 @@ public final class UnaryCalls {
     }
 
     /**
-     * Runs an operation that is safe to repeat, at several nodes if the first one is slow; see {@link Race}. An operation that
+     * Runs an operation that is safe to repeat, at several nodes if the first one is slow; see {@link HedgedCall}. An operation that
      * fails with {@code WRONG_CLUSTER} continues at the next node. At the deadline the result fails with {@code UNAVAILABLE},
      * whatever the attempts have changed. Called on the event loop, where the operation runs and the result completes.
      */
-    public <R> CompletableFuture<R> race(long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
-        return race(plan(deadlineNanos), operation);
+    public <R> CompletableFuture<R> hedge(long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
+        return hedge(plan(deadlineNanos), operation);
     }
 
-    private Race.Plan plan(long deadlineNanos) {
-        return new Race.Plan(toHome, loop.nanoTime(), deadlineNanos);
+    private HedgedCall.Plan plan(long deadlineNanos) {
+        return new HedgedCall.Plan(toHome, loop.nanoTime(), deadlineNanos);
     }
 
-    <R> CompletableFuture<R> race(Race.Plan plan, Function<Node, CompletableFuture<R>> operation) {
-        return race(plan, operation, this::reconnection);
+    <R> CompletableFuture<R> hedge(HedgedCall.Plan plan, Function<Node, CompletableFuture<R>> operation) {
+        return hedge(plan, operation, this::reconnection);
     }
 
-    private <R> CompletableFuture<R> race(
-            Race.Plan plan,
+    private <R> CompletableFuture<R> hedge(
+            HedgedCall.Plan plan,
             Function<Node, CompletableFuture<R>> operation,
             Supplier<Optional<CompletableFuture<?>>> outage) {
         if (closed) {
             return CompletableFuture.failedFuture(ErrorMapper.clientClosed());
         }
         CompletableFuture<R> result = new CompletableFuture<>();
-        Race<R> race = new Race<>(loop, nodePool, this, backoff(), operation, outage, plan, result);
-        races.add(race);
-        Futures.whenDone(result, (value, failure) -> races.remove(race));
-        race.start();
+        HedgedCall<R> hedged = new HedgedCall<>(loop, nodePool, this, backoff(), operation, outage, plan, result);
+        hedgedCalls.add(hedged);
+        Futures.whenDone(result, (value, failure) -> hedgedCalls.remove(hedged));
+        hedged.start();
         return result;
     }
 
     /**
-     * One call of a race. It is repeated only if the node limits the rate of requests. Cancelling the result cancels the call.
+     * One call of a hedged call. It is repeated only if the node limits the rate of requests. Cancelling the result cancels the call.
      *
      * @param waits whether the call may stay at the node for long
      */
@@ -209,7 +209,7 @@ public final class UnaryCalls {
     public void close() {
         closed = true;
         List.copyOf(activeCalls).forEach(Call::cancel);
-        List.copyOf(races).forEach(race -> race.fail(ErrorMapper.clientClosed()));
+        List.copyOf(hedgedCalls).forEach(hedged -> hedged.fail(ErrorMapper.clientClosed()));
     }
 
     private <Q, R> CompletableFuture<R> start(Call<Q, R> call) {
@@ -217,7 +217,7 @@ public final class UnaryCalls {
         return call.answer;
     }
 
-    private final class ToHome implements Race.Route {
+    private final class ToHome implements HedgedCall.Route {
         @Override
         public String first() {
             return nodePool.home();
@@ -307,7 +307,7 @@ public final class UnaryCalls {
                 return;
             }
             address = fixedAddress == null ? nodePool.home() : fixedAddress;
-            if (fixedAddress == null && guard.doubts(address)) {
+            if (fixedAddress == null && guard.needsCheck(address)) {
                 checkNode();
             } else {
                 sendRequest();
@@ -411,7 +411,7 @@ public final class UnaryCalls {
             if (isWithdrawn()) {
                 return;
             }
-            // A node that lacks the method has answered, too. The race goes on there with another one.
+            // A node that lacks the method has answered, too. The hedged call goes on there with another one.
             if (failure.answered() || (isStep && failure.error().getReason() == Reason.REASON_UNSUPPORTED)) {
                 lastAnswer = failure;
                 unreachable.clear();

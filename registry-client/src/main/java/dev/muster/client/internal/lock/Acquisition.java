@@ -4,7 +4,7 @@ package dev.muster.client.internal.lock;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.MusterLock;
 import dev.muster.client.internal.lock.hold.Attempt;
-import dev.muster.client.internal.lock.hold.Bid;
+import dev.muster.client.internal.lock.hold.AcquireParameters;
 import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.client.internal.lock.hold.Hold;
 import dev.muster.client.internal.lock.hold.LockContext;
@@ -21,7 +21,7 @@ final class Acquisition {
     /** After this time a waiter asks again whether the cluster has the service for locks. */
     static final Duration LONGEST_LEGACY_WAIT = Duration.ofMinutes(1);
 
-    private final Bid bid;
+    private final AcquireParameters parameters;
     private final LockContext client;
     private final Protocols protocols;
     private final Set<HeldLock> held;
@@ -34,8 +34,8 @@ final class Acquisition {
     private CompletableFuture<?> undone = CompletableFuture.completedFuture(null);
 
     /** {@code held} contains the acquired lock while closing the client has to release it. */
-    Acquisition(Bid bid, LockContext client, Protocols protocols, Set<HeldLock> held) {
-        this.bid = bid;
+    Acquisition(AcquireParameters parameters, LockContext client, Protocols protocols, Set<HeldLock> held) {
+        this.parameters = parameters;
         this.client = client;
         this.protocols = protocols;
         this.held = held;
@@ -61,9 +61,9 @@ final class Acquisition {
             return;
         }
         if (protocols.mayHaveService()) {
-            run(protocols.service(bid), this::serviceFailed);
+            run(protocols.service(parameters), this::serviceFailed);
         } else {
-            Bid part = bid.until(client.loop().nanoTime() + LONGEST_LEGACY_WAIT.toNanos());
+            AcquireParameters part = parameters.until(client.loop().nanoTime() + LONGEST_LEGACY_WAIT.toNanos());
             run(protocols.legacy(part), failure -> legacyFailed(part, failure));
         }
     }
@@ -90,12 +90,12 @@ final class Acquisition {
         }
     }
 
-    private void legacyFailed(Bid part, Throwable failure) {
+    private void legacyFailed(AcquireParameters part, Throwable failure) {
         boolean mayChange =
                 Futures.hasReason(failure, Reason.CONFLICT) || Futures.hasReason(failure, Reason.UNAVAILABLE);
         if (mayChange
-                && part.waitEnd() != bid.waitEnd()
-                && bid.end() - client.loop().nanoTime() > 0) {
+                && part.waitEnd() != parameters.waitEnd()
+                && parameters.end() - client.loop().nanoTime() > 0) {
             next();
         } else {
             result.completeExceptionally(failure);
@@ -103,7 +103,7 @@ final class Acquisition {
     }
 
     private void handOver(Hold hold) {
-        HeldLock lock = new HeldLock(bid.name(), bid.ttl(), hold, client, held::remove);
+        HeldLock lock = new HeldLock(parameters.name(), parameters.ttl(), hold, client, held::remove);
         held.add(lock);
         boolean received = result.complete(lock);
         lock.start();

@@ -6,7 +6,7 @@ import dev.muster.client.Election;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterLock;
 import dev.muster.client.internal.connection.HomeCluster;
-import dev.muster.client.internal.lock.hold.Bid;
+import dev.muster.client.internal.lock.hold.AcquireParameters;
 import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.client.internal.lock.hold.Hold;
 import dev.muster.client.internal.lock.hold.LockContext;
@@ -68,7 +68,7 @@ public final class GrpcLocks {
     }
 
     public MusterLock lock(LockRequest request) {
-        return client.blocking().awaitRead(lockAsync(request), Bid.limited(request.maxWait()));
+        return client.blocking().awaitRead(lockAsync(request), AcquireParameters.limited(request.maxWait()));
     }
 
     /** Cancelling the result ends the attempt. */
@@ -77,7 +77,7 @@ public final class GrpcLocks {
     }
 
     private Acquisition attempt(LockRequest request) {
-        Acquisition attempt = new Acquisition(bid(request), client, protocols, held);
+        Acquisition attempt = new Acquisition(parameters(request), client, protocols, held);
         client.loop().execute(() -> {
             if (closed) {
                 attempt.result().completeExceptionally(ErrorMapper.clientClosed());
@@ -125,15 +125,15 @@ public final class GrpcLocks {
         return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new));
     }
 
-    private Bid bid(LockRequest request) {
+    private AcquireParameters parameters(LockRequest request) {
         String owner = request.owner().isEmpty()
                 ? clientName + " on " + ThisProcess.HOST + ", process " + ThisProcess.ID
                 : request.owner();
         long begin = client.loop().nanoTime();
         long timeout = client.requestTimeout().toNanos();
-        long waitEnd = begin + Bid.limited(request.maxWait()).toNanos();
+        long waitEnd = begin + AcquireParameters.limited(request.maxWait()).toNanos();
         long end = Math.max(begin + timeout, waitEnd + Math.min(timeout, LAST_ANSWER.toNanos()));
-        return new Bid(request.name(), request.ttl(), owner, ThisProcess.HOST, waitEnd, end);
+        return new AcquireParameters(request.name(), request.ttl(), owner, ThisProcess.HOST, waitEnd, end);
     }
 
     /** Read when the first lock needs it. */

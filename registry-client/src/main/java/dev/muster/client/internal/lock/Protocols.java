@@ -2,7 +2,7 @@
 package dev.muster.client.internal.lock;
 
 import dev.muster.client.internal.lock.hold.Attempt;
-import dev.muster.client.internal.lock.hold.Bid;
+import dev.muster.client.internal.lock.hold.AcquireParameters;
 import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.lock.legacy.WatchingAttempt;
 import dev.muster.client.internal.lock.service.QueuedAttempt;
@@ -37,11 +37,11 @@ final class Protocols {
         legacyUntil = client.loop().nanoTime() + MEMORY.toNanos();
     }
 
-    Attempt service(Bid bid) {
-        return new QueuedAttempt(bid, contenders.get().toString(), client);
+    Attempt service(AcquireParameters parameters) {
+        return new QueuedAttempt(parameters, contenders.get().toString(), client);
     }
 
-    Attempt legacy(Bid bid) {
-        return new WatchingAttempt(bid, client, views.apply(bid.name()));
+    Attempt legacy(AcquireParameters parameters) {
+        return new WatchingAttempt(parameters, client, views.apply(parameters.name()));
     }
 }

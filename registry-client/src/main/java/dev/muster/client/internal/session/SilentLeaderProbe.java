@@ -4,7 +4,7 @@ package dev.muster.client.internal.session;
 import dev.muster.client.internal.connection.NodePool;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
-import dev.muster.client.internal.loop.PatientTimer;
+import dev.muster.client.internal.loop.LagAwareTimer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -41,9 +41,9 @@ final class SilentLeaderProbe {
     static final int SKIPPED_PROBES = 2;
 
     /** How long a node may be silent before another one that knows the leader replaces it. */
-    static final Duration MIN_PATIENCE = Duration.ofSeconds(1);
+    static final Duration MIN_SILENCE_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration MAX_PATIENCE = Duration.ofSeconds(16);
+    private static final Duration MAX_SILENCE_TIMEOUT = Duration.ofSeconds(16);
 
     /** How soon other nodes are asked, each of which needs a further connection. */
     enum Urgency {
@@ -80,7 +80,7 @@ final class SilentLeaderProbe {
     /** When the silent node was asked for its status, if it has not answered this either. */
     private @Nullable Long unansweredStatusNanos;
 
-    private Duration patience = MIN_PATIENCE;
+    private Duration silenceTimeout = MIN_SILENCE_TIMEOUT;
     private int probes;
     private int nextNode;
     private EventLoop.@Nullable Timer timer;
@@ -112,7 +112,7 @@ final class SilentLeaderProbe {
         address = silentAddress;
         messageReceived();
         if (timer == null) {
-            timer = PatientTimer.start(loop, INTERVAL, this::check);
+            timer = LagAwareTimer.start(loop, INTERVAL, this::check);
         }
     }
 
@@ -125,7 +125,7 @@ final class SilentLeaderProbe {
 
     /** Records that the registry has executed a request of the session. */
     void progressMade() {
-        patience = MIN_PATIENCE;
+        silenceTimeout = MIN_SILENCE_TIMEOUT;
     }
 
     /** Stops the probe. */
@@ -148,7 +148,7 @@ final class SilentLeaderProbe {
             }
             remaining = nextInterval();
         }
-        timer = PatientTimer.start(loop, remaining, this::check);
+        timer = LagAwareTimer.start(loop, remaining, this::check);
     }
 
     private Duration nextInterval() {
@@ -201,14 +201,14 @@ final class SilentLeaderProbe {
         if (urgency.get() == Urgency.HIGH && !leader.equals(address) && !leader.equals(nodePool.reportedLeader())) {
             moves.toLeader(leader);
         } else if (broken) {
-            Duration doubled = patience.multipliedBy(2);
-            patience = doubled.compareTo(MAX_PATIENCE) < 0 ? doubled : MAX_PATIENCE;
+            Duration doubled = silenceTimeout.multipliedBy(2);
+            silenceTimeout = doubled.compareTo(MAX_SILENCE_TIMEOUT) < 0 ? doubled : MAX_SILENCE_TIMEOUT;
             moves.toForwardingNode(namedBy);
         }
     }
 
     private boolean isOverdue(long sinceNanos) {
-        return loop.nanoTime() - sinceNanos >= patience.toNanos();
+        return loop.nanoTime() - sinceNanos >= silenceTimeout.toNanos();
     }
 
     /** Asks for its status, unless the answer to the previous request is still missing. */

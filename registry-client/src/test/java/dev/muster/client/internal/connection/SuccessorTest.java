@@ -163,7 +163,7 @@ class SuccessorTest {
         own.refusesStreams = true;
 
         runUntil(() -> copy.originRequests.get() > 0);
-        assertThat(Duration.ofNanos(muster.loop.nanoTime() - failed)).isGreaterThanOrEqualTo(HomeCluster.PATIENCE);
+        assertThat(Duration.ofNanos(muster.loop.nanoTime() - failed)).isGreaterThanOrEqualTo(HomeCluster.OUTAGE_TIMEOUT);
         runUntil(() -> copy.originRequests.get() >= 3);
         assertThat(copy.writes).isZero();
         assertThat(listed()).containsExactly("a");
@@ -283,7 +283,7 @@ class SuccessorTest {
             assertThat(problem.detail()).contains(other.node.address() + " " + why);
         });
         long reported = muster.loop.nanoTime();
-        runUntil(() -> muster.loop.nanoTime() - reported > HomeCluster.PATIENCE.toNanos());
+        runUntil(() -> muster.loop.nanoTime() - reported > HomeCluster.OUTAGE_TIMEOUT.toNanos());
         assertThat(other.writes).isZero();
         assertThat(listed()).containsExactly(own.id);
         assertThat(view.problem()).isPresent();

@@ -295,7 +295,7 @@ class SessionNodesTest {
             return muster.calls.streams() >= 2;
         });
         assertThat(SilentLeaderProbe.INTERVAL.multipliedBy(intervals.get()))
-                .isGreaterThanOrEqualTo(SilentLeaderProbe.MIN_PATIENCE)
+                .isGreaterThanOrEqualTo(SilentLeaderProbe.MIN_SILENCE_TIMEOUT)
                 .isLessThan(TestClient.TTL.dividedBy(3));
         FakeSession second = other.nextSession();
         assertThat(second.answerHello(11, leader, FakeSession.EPOCH).getSession())

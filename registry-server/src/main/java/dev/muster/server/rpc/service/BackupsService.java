@@ -8,7 +8,7 @@ import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.server.backup.ChunkedOutput;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.backup.FollowStream;
-import dev.muster.server.replica.Dismissals;
+import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
@@ -44,7 +44,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
     private final Replica replica;
     private final Reads reads;
     private final EntryTail tail;
-    private final Dismissals dismissals;
+    private final PartitionStreamCloser streamCloser;
     private final LongConsumer onBackup;
     private final ExecutorService writers = new ThreadPoolExecutor(
             0,
@@ -56,12 +56,12 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
 
     /** {@code onBackup} receives the time up to which a client has all changes, in milliseconds since 1970. */
     public BackupsService(
-            NodeInfo node, Replica replica, Reads reads, EntryTail tail, Dismissals dismissals, LongConsumer onBackup) {
+            NodeInfo node, Replica replica, Reads reads, EntryTail tail, PartitionStreamCloser streamCloser, LongConsumer onBackup) {
         this.node = node;
         this.replica = replica;
         this.reads = reads;
         this.tail = tail;
-        this.dismissals = dismissals;
+        this.streamCloser = streamCloser;
         this.onBackup = onBackup;
     }
 
@@ -92,7 +92,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
                 reads.budget().earlierStates());
         begin(sender, () -> {
             FollowStream stream = new FollowStream(node.groupId(), replica, tail, sender, onBackup);
-            Dismissals.Stay stay = dismissals.add(stream::endWhenIdle);
+            PartitionStreamCloser.Stay stay = streamCloser.add(stream::endWhenIdle);
             try {
                 stream.run(request.getResumeToken());
             } finally {

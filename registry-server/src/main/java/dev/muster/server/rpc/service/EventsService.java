@@ -5,7 +5,7 @@ import dev.muster.core.Rejection;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.history.EventTail;
 import dev.muster.server.history.TailSink;
-import dev.muster.server.replica.Dismissals;
+import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.access.Visibility;
@@ -26,13 +26,13 @@ import java.util.concurrent.CompletableFuture;
 public final class EventsService extends EventsGrpc.EventsImplBase {
     private final EventHistory history;
     private final Reads reads;
-    private final Dismissals dismissals;
+    private final PartitionStreamCloser streamCloser;
     private final Unary unary;
 
-    public EventsService(EventHistory history, Reads reads, Dismissals dismissals, Unary unary) {
+    public EventsService(EventHistory history, Reads reads, PartitionStreamCloser streamCloser, Unary unary) {
         this.history = history;
         this.reads = reads;
-        this.dismissals = dismissals;
+        this.streamCloser = streamCloser;
         this.unary = unary;
     }
 
@@ -52,7 +52,7 @@ public final class EventsService extends EventsGrpc.EventsImplBase {
         }
         EventTail tail = history.tail(request, new Sink(client, reads, Caller.current()));
         client.setOnReadyHandler(tail::ready);
-        Dismissals.Stay stay = dismissals.add(tail::endSoon);
+        PartitionStreamCloser.Stay stay = streamCloser.add(tail::endSoon);
         client.setOnCloseHandler(stay::remove);
         client.setOnCancelHandler(() -> {
             stay.remove();

@@ -8,7 +8,7 @@ import dev.muster.core.Rejection;
 import dev.muster.core.validation.Validation;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.name.ServiceName;
-import dev.muster.server.replica.Dismissals;
+import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.Caller;
@@ -49,7 +49,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
     private final ServerCallStreamObserver<Payload> client;
     private final Consumer<WatchCall> onEnd;
     private final WatchSubscriptions stream;
-    private final Dismissals.Stay stay;
+    private final PartitionStreamCloser.Stay stay;
     private boolean greeted;
 
     /** With these two, all watches were checked last. Guarded by this object. */
@@ -60,7 +60,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
     WatchCall(
             NodeInfo node,
             Backend backend,
-            Dismissals dismissals,
+            PartitionStreamCloser streamCloser,
             Timeouts timeouts,
             Caller caller,
             DenialLog denials,
@@ -74,7 +74,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink {
         this.client = client;
         this.onEnd = onEnd;
         this.stream = backend.watches().open(this);
-        this.stay = dismissals.add(stream::end);
+        this.stay = streamCloser.add(stream::end);
     }
 
     void start() {

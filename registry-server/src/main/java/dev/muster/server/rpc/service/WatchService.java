@@ -2,7 +2,7 @@
 package dev.muster.server.rpc.service;
 
 import dev.muster.answer.Payload;
-import dev.muster.server.replica.Dismissals;
+import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.access.DenialLog;
 import dev.muster.v1.WatchGrpc;
@@ -19,15 +19,15 @@ import io.grpc.stub.StreamObserver;
 public final class WatchService implements BindableService {
     private final NodeInfo node;
     private final Backend backend;
-    private final Dismissals dismissals;
+    private final PartitionStreamCloser streamCloser;
     private final Timeouts timeouts;
     private final DenialLog denials;
     private final OpenCalls<WatchCall> calls = new OpenCalls<>();
 
-    public WatchService(NodeInfo node, Backend backend, Dismissals dismissals, Timeouts timeouts, DenialLog denials) {
+    public WatchService(NodeInfo node, Backend backend, PartitionStreamCloser streamCloser, Timeouts timeouts, DenialLog denials) {
         this.node = node;
         this.backend = backend;
-        this.dismissals = dismissals;
+        this.streamCloser = streamCloser;
         this.timeouts = timeouts;
         this.denials = denials;
     }
@@ -56,7 +56,7 @@ public final class WatchService implements BindableService {
         WatchCall call = new WatchCall(
                 node,
                 backend,
-                dismissals,
+                streamCloser,
                 timeouts,
                 Caller.current(),
                 denials,

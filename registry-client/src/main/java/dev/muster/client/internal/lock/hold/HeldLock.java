@@ -138,11 +138,11 @@ public final class HeldLock implements MusterLock {
         if (keptUntil == null) {
             // If the lock is kept in the meantime, this renewal says nothing about it.
             Futures.whenDone(
-                    hold.renew(client.raceEnd(heldUntil)),
+                    hold.renew(client.callDeadline(heldUntil)),
                     (renewal, failure) -> renewed(renewal, keptUntil == null ? failure : null));
         } else {
             Futures.whenDone(
-                    hold.confirm(client.raceEnd(heldUntil)),
+                    hold.confirm(client.callDeadline(heldUntil)),
                     (nothing, failure) -> renewed(new Hold.Renewal(loop.nanoTime(), heldUntil), failure));
         }
     }
@@ -174,7 +174,7 @@ public final class HeldLock implements MusterLock {
             throw new IllegalArgumentException("time: " + time + " (expected: more than 0)");
         }
         CompletableFuture<Void> kept = new CompletableFuture<>();
-        long end = loop.nanoTime() + Bid.limited(time).toNanos();
+        long end = loop.nanoTime() + AcquireParameters.limited(time).toNanos();
         loop.execute(() -> keep(end, kept));
         return kept;
     }

@@ -32,29 +32,29 @@ public record LockContext(
 
     private static final Duration RELEASE_PAUSE = Duration.ofSeconds(1);
 
-    /** Returns the deadline for the next race of an operation that can be repeated until {@code limit}. */
-    public long raceEnd(long limit) {
-        return raceEnd(loop.nanoTime(), limit);
+    /** Returns the deadline for the next hedged call of an operation that can be repeated until {@code limit}. */
+    public long callDeadline(long limit) {
+        return callDeadline(loop.nanoTime(), limit);
     }
 
-    /** Like {@link #raceEnd(long)}, for an operation whose answer is not due before {@code due}. */
-    public long raceEnd(long due, long limit) {
+    /** Like {@link #callDeadline(long)}, for an operation whose answer is not due before {@code due}. */
+    public long callDeadline(long due, long limit) {
         return Math.min(limit, due + LONGEST_RACE.toNanos());
     }
 
     /**
-     * Releases a lock by a race with the given deadline. Completes when the registry has answered, or the request timeout has passed.
-     * Without an answer the race is repeated while that is {@code useful}.
+     * Releases a lock by a hedged call with the given deadline. Completes when the registry has answered, or the request timeout has passed.
+     * Without an answer the hedged call is repeated while that is {@code useful}.
      */
     public CompletableFuture<Void> release(
-            String lock, LongFunction<CompletableFuture<?>> race, BooleanSupplier useful) {
-        return race.apply(loop.nanoTime() + requestTimeout.toNanos()).handle((answer, failure) -> {
+            String lock, LongFunction<CompletableFuture<?>> hedged, BooleanSupplier useful) {
+        return hedged.apply(loop.nanoTime() + requestTimeout.toNanos()).handle((answer, failure) -> {
             if (failure == null) {
                 return null;
             }
             if (Futures.hasReason(failure, Reason.UNAVAILABLE) && useful.getAsBoolean()) {
                 loop.schedule(RELEASE_PAUSE, () -> {
-                    var unused = release(lock, race, useful);
+                    var unused = release(lock, hedged, useful);
                 });
             } else {
                 LOG.info(

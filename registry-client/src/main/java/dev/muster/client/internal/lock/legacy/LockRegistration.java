@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The registration that represents a lock, and its leases. Each operation is safe to repeat, and is a race between the nodes. It
+ * The registration that represents a lock, and its leases. Each operation is safe to repeat, and is hedged across the nodes. It
  * fails with {@code LEASE_UNKNOWN} if the lock is lost. Confined to the event loop.
  *
  * <p>A lock belongs to the epoch that has granted its first lease. The numbers of leases and incarnations repeat in other epochs,
@@ -50,7 +50,7 @@ final class LockRegistration {
     private boolean ended;
     private volatile long incarnation;
 
-    /** Completes when all requests to move the registration have ended, also those that have lost their race. */
+    /** Completes when all requests to move the registration have ended, also those that another node has outrun. */
     private CompletableFuture<?> movesEnded = CompletableFuture.completedFuture(null);
 
     private LockRegistration(ServiceInstance holder, GrantLeaseResponse lease, long grantedNanos, LockContext client) {
@@ -66,7 +66,7 @@ final class LockRegistration {
     static CompletableFuture<LockRegistration> prepare(
             ServiceInstance holder, Duration ttl, LockContext client, long deadline) {
         return client.calls()
-                .race(
+                .hedge(
                         deadline,
                         node -> node.call(RegistryGrpc.getLookupMethod(), lookup(holder))
                                 .thenCompose(found -> {
@@ -108,7 +108,7 @@ final class LockRegistration {
     /** Acquires the lock. Fails with {@code CONFLICT} if the registry gives it to nobody, or has given it to another process. */
     CompletableFuture<?> register(long deadline) {
         CompletableFuture<Long> registered = client.calls()
-                .race(
+                .hedge(
                         deadline,
                         node -> currentHolder(node)
                                 .thenCompose(current -> current.isPresent()
@@ -124,7 +124,7 @@ final class LockRegistration {
                     checkEpoch(node, answer.getHeader());
                     return answer.getIncarnation();
                 })
-                // The conflict may be with another attempt of this race.
+                // The conflict may be with another attempt of this hedged call.
                 .exceptionallyCompose(failure -> !Futures.hasReason(failure, Reason.CONFLICT)
                         ? CompletableFuture.failedFuture(failure)
                         : currentHolder(node)
@@ -145,7 +145,7 @@ final class LockRegistration {
         KeepAliveRequest request =
                 KeepAliveRequest.newBuilder().addLeases(newestLease()).build();
         return client.calls()
-                .race(
+                .hedge(
                         deadline,
                         node -> confirm(node).thenCompose(confirmed -> {
                             long sent = loop.nanoTime();
@@ -162,7 +162,7 @@ final class LockRegistration {
 
     /** Asks the leader whether the registration still exists. */
     CompletableFuture<?> confirm(long deadline) {
-        return client.calls().race(deadline, this::confirm);
+        return client.calls().hedge(deadline, this::confirm);
     }
 
     /**
@@ -173,12 +173,12 @@ final class LockRegistration {
         Duration possible =
                 ttl.compareTo(MIN_TTL) < 0 ? MIN_TTL : ttl.compareTo(Hold.LONGEST_TIME) > 0 ? Hold.LONGEST_TIME : ttl;
         return afterEarlierMoves(deadline)
-                .thenCompose(nothing -> client.calls().race(deadline, node -> grantAt(node, possible)))
+                .thenCompose(nothing -> client.calls().hedge(deadline, node -> grantAt(node, possible)))
                 .thenCompose(lease -> {
                     List<Long> earlier = List.copyOf(leases);
                     add(lease);
                     return client.calls()
-                            .race(deadline, node -> moveAt(node, lease.getLease(), earlier))
+                            .hedge(deadline, node -> moveAt(node, lease.getLease(), earlier))
                             .thenRun(() -> leases.removeAll(earlier));
                 });
     }
@@ -235,7 +235,7 @@ final class LockRegistration {
 
     private CompletableFuture<?> revokeAll(long deadline) {
         List<Long> all = List.copyOf(leases);
-        return client.calls().race(deadline, node -> currentHolder(node).thenCompose(current -> revoke(node, all)));
+        return client.calls().hedge(deadline, node -> currentHolder(node).thenCompose(current -> revoke(node, all)));
     }
 
     private static CompletableFuture<Void> revoke(Node node, List<Long> ending) {

@@ -5,7 +5,7 @@ import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.internal.lock.hold.Attempt;
-import dev.muster.client.internal.lock.hold.Bid;
+import dev.muster.client.internal.lock.hold.AcquireParameters;
 import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.client.internal.lock.hold.Hold;
 import dev.muster.client.internal.lock.hold.LockContext;
@@ -48,7 +48,7 @@ public final class WatchingAttempt implements Attempt {
     private static final Set<Reason> TRANSIENT_REASONS =
             EnumSet.of(Reason.CONFLICT, Reason.LEASE_UNKNOWN, Reason.UNAVAILABLE);
 
-    private final Bid bid;
+    private final AcquireParameters parameters;
     private final ServiceInstance holder;
     private final LockContext client;
     private final EventLoop loop;
@@ -71,9 +71,9 @@ public final class WatchingAttempt implements Attempt {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** {@code view} shows the current holder. This object or its result closes it. */
-    public WatchingAttempt(Bid bid, LockContext client, LiveView view) {
-        this.bid = bid;
-        this.holder = LockInstances.holder(bid.name(), bid.owner(), bid.host());
+    public WatchingAttempt(AcquireParameters parameters, LockContext client, LiveView view) {
+        this.parameters = parameters;
+        this.holder = LockInstances.holder(parameters.name(), parameters.owner(), parameters.host());
         this.client = client;
         this.loop = client.loop();
         this.view = view;
@@ -122,7 +122,7 @@ public final class WatchingAttempt implements Attempt {
         if (result.isDone() || trying) {
             return;
         }
-        long age = Math.min(Bid.limited(view.age()).toNanos(), loop.nanoTime() - begin);
+        long age = Math.min(AcquireParameters.limited(view.age()).toNanos(), loop.nanoTime() - begin);
         if (age >= MAX_VIEW_AGE.toNanos() || remainingWait() <= 0) {
             after(POLL_INTERVAL, this::tryNow);
         } else if (view.current().isEmpty() || showsHolder()) {
@@ -145,7 +145,7 @@ public final class WatchingAttempt implements Attempt {
     }
 
     private long remainingWait() {
-        return bid.waitEnd() - loop.nanoTime();
+        return parameters.waitEnd() - loop.nanoTime();
     }
 
     private Duration randomDelay() {
@@ -161,7 +161,7 @@ public final class WatchingAttempt implements Attempt {
         }
         trying = true;
         CompletableFuture<LockRegistration> prepared =
-                LockRegistration.prepare(holder, bid.ttl(), client, client.raceEnd(bid.end()));
+                LockRegistration.prepare(holder, parameters.ttl(), client, client.callDeadline(parameters.end()));
         preparation = prepared;
         Futures.whenDone(prepared, (registration, failure) -> {
             if (registration != null) {
@@ -178,11 +178,11 @@ public final class WatchingAttempt implements Attempt {
             undoTry();
             return;
         }
-        Hold hold = new LeasedHold(registration, bid.ttl(), client, view);
-        long deadline = Math.min(bid.end(), HeldLock.heldUntil(hold.grantedUntil(), bid.ttl()));
-        Futures.whenDone(registration.register(client.raceEnd(deadline)), (nothing, failure) -> {
+        Hold hold = new LeasedHold(registration, parameters.ttl(), client, view);
+        long deadline = Math.min(parameters.end(), HeldLock.heldUntil(hold.grantedUntil(), parameters.ttl()));
+        Futures.whenDone(registration.register(client.callDeadline(deadline)), (nothing, failure) -> {
             if (failure == null
-                    && HeldLock.isUsable(hold, bid.ttl(), loop.nanoTime())
+                    && HeldLock.isUsable(hold, parameters.ttl(), loop.nanoTime())
                     && client.home().admits(registration.epoch())
                     && result.complete(hold)) {
                 candidate = null;
@@ -204,11 +204,11 @@ public final class WatchingAttempt implements Attempt {
     private void failed(@Nullable Throwable failure) {
         trying = false;
         if (failure == null) {
-            tryAgain(bid.unanswered("the lock had ended when the answer arrived"));
+            tryAgain(parameters.unanswered("the lock had ended when the answer arrived"));
         } else if (!(failure instanceof MusterException refusal) || !TRANSIENT_REASONS.contains(refusal.reason())) {
             result.completeExceptionally(failure);
         } else if (refusal.reason() != Reason.CONFLICT) {
-            tryAgain(bid.unanswered(refusal.detail()));
+            tryAgain(parameters.unanswered(refusal.detail()));
         } else if (remainingWait() <= 0) {
             result.completeExceptionally(refusal);
         } else if (refusal.incarnation() == 0) {
@@ -224,7 +224,7 @@ public final class WatchingAttempt implements Attempt {
     /** Tries again after a pause, or ends the attempt with this failure if no time is left. */
     private void tryAgain(MusterException failure) {
         Duration pause = VIEW_DELAY.plus(backoff.next());
-        if (bid.end() - loop.nanoTime() > pause.toNanos()) {
+        if (parameters.end() - loop.nanoTime() > pause.toNanos()) {
             next = loop.schedule(pause, view.current().isEmpty() ? this::tryNow : this::plan);
         } else {
             result.completeExceptionally(failure);

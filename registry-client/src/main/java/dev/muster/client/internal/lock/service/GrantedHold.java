@@ -4,7 +4,7 @@ package dev.muster.client.internal.lock.service;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.connection.LeaderCalls;
 import dev.muster.client.internal.connection.UnaryCalls.Node;
-import dev.muster.client.internal.lock.hold.Bid;
+import dev.muster.client.internal.lock.hold.AcquireParameters;
 import dev.muster.client.internal.lock.hold.Hold;
 import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.EventLoop;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A lock that the service {@code Locks} has granted. Each operation is one call, and a race between the nodes. Confined to the event
+ * A lock that the service {@code Locks} has granted. Each operation is one call, and hedged across the nodes. Confined to the event
  * loop.
  *
  * <p>The handle has no effect in another cluster. But that cluster refuses it as the own one refuses a lock that is lost, so after a
@@ -31,7 +31,7 @@ final class GrantedHold implements Hold {
     /** Only a renewal tells the holder that its lock was taken away. */
     static final Duration LONGEST_INTERVAL = Duration.ofMillis(2_500);
 
-    private final Bid bid;
+    private final AcquireParameters parameters;
     private final AcquireLockResponse grant;
     private final long grantedUntil;
     private final ReleaseLockRequest release;
@@ -49,15 +49,15 @@ final class GrantedHold implements Hold {
 
     private boolean clusterGone;
 
-    GrantedHold(Bid bid, AcquireLockResponse grant, long grantedUntil, ReleaseLockRequest release, LockContext client) {
-        this.bid = bid;
+    GrantedHold(AcquireParameters parameters, AcquireLockResponse grant, long grantedUntil, ReleaseLockRequest release, LockContext client) {
+        this.parameters = parameters;
         this.grant = grant;
         this.grantedUntil = grantedUntil;
         this.release = release;
         this.client = client;
         this.loop = client.loop();
         this.leader = client.calls().leader();
-        this.longestNanos = bid.ttl().toNanos();
+        this.longestNanos = parameters.ttl().toNanos();
     }
 
     /** Rounds a time up, and limits it to what the registry accepts. */
@@ -83,7 +83,7 @@ final class GrantedHold implements Hold {
 
     @Override
     public CompletableFuture<Renewal> renew(long deadline) {
-        return leader.race(deadline, node -> renewAt(node, RenewLockRequest.newBuilder()));
+        return leader.hedge(deadline, node -> renewAt(node, RenewLockRequest.newBuilder()));
     }
 
     @Override
@@ -95,7 +95,7 @@ final class GrantedHold implements Hold {
     public CompletableFuture<Long> keep(long end, long deadline) {
         int sequence = ++keepSequence;
         longestNanos = Math.max(longestNanos, TimeUnit.MILLISECONDS.toNanos(keepMillis(end)));
-        return leader.race(
+        return leader.hedge(
                         deadline,
                         node -> renewAt(
                                 node,
@@ -115,7 +115,7 @@ final class GrantedHold implements Hold {
         long sent = loop.nanoTime();
         return node.call(
                         LocksGrpc.getRenewMethod(),
-                        request.setName(bid.name()).setHandle(grant.getHandle()).build())
+                        request.setName(parameters.name()).setHandle(grant.getHandle()).build())
                 .exceptionallyCompose(failure -> explain(node, failure))
                 .thenApply(answer -> {
                     checkEpoch(node, answer.getHeader());
@@ -165,8 +165,8 @@ final class GrantedHold implements Hold {
         }
         long expiry = loop.nanoTime() + longestNanos;
         return client.release(
-                bid.name(),
-                deadline -> leader.race(
+                parameters.name(),
+                deadline -> leader.hedge(
                         deadline,
                         node -> node.call(LocksGrpc.getReleaseMethod(), release)
                                 .thenAccept(answer -> checkEpoch(node, answer.getHeader()))),

@@ -6,7 +6,7 @@ import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.connection.LeaderCalls;
 import dev.muster.client.internal.connection.UnaryCalls.Node;
 import dev.muster.client.internal.lock.hold.Attempt;
-import dev.muster.client.internal.lock.hold.Bid;
+import dev.muster.client.internal.lock.hold.AcquireParameters;
 import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.client.internal.lock.hold.Hold;
 import dev.muster.client.internal.lock.hold.LockContext;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Waits for a lock in the queue of the leader. Confined to the event loop.
  *
  * <p>A call that waits cannot be told from one at a node that hangs. So the wait is divided into rounds, at whose end a node has to
- * answer. Each round is a race, and all its calls name the same contender, which keeps its place between them.
+ * answer. Each round is a hedged call, and all its calls name the same contender, which keeps its place between them.
  */
 public final class QueuedAttempt implements Attempt {
     /** The round at a node that has not just answered. */
@@ -47,7 +47,7 @@ public final class QueuedAttempt implements Attempt {
             Reason.PERMISSION_DENIED,
             Reason.UNAUTHENTICATED);
 
-    private final Bid bid;
+    private final AcquireParameters parameters;
     private final String contender;
     private final LockContext client;
     private final EventLoop loop;
@@ -65,8 +65,8 @@ public final class QueuedAttempt implements Attempt {
 
     private record Grant(AcquireLockResponse answer, long safeUntil) {}
 
-    public QueuedAttempt(Bid bid, String contender, LockContext client) {
-        this.bid = bid;
+    public QueuedAttempt(AcquireParameters parameters, String contender, LockContext client) {
+        this.parameters = parameters;
         this.contender = contender;
         this.client = client;
         this.loop = client.loop();
@@ -94,12 +94,12 @@ public final class QueuedAttempt implements Attempt {
         if (result.isDone()) {
             return;
         }
-        long due = Math.min(bid.waitEnd(), loop.nanoTime() + roundNanos());
+        long due = Math.min(parameters.waitEnd(), loop.nanoTime() + roundNanos());
         long begin = Math.max(due, loop.nanoTime());
-        CompletableFuture<Grant> race =
-                leader.race(begin, client.raceEnd(begin, bid.end()), node -> acquireAt(node, due));
-        round = race;
-        Futures.whenDone(race, (grant, failure) -> {
+        CompletableFuture<Grant> hedged =
+                leader.hedge(begin, client.callDeadline(begin, parameters.end()), node -> acquireAt(node, due));
+        round = hedged;
+        Futures.whenDone(hedged, (grant, failure) -> {
             if (grant != null) {
                 granted(grant);
             } else {
@@ -111,7 +111,7 @@ public final class QueuedAttempt implements Attempt {
     /** If a node hangs with the grant, the next round still finds a third of the ttl that the holder can use. */
     private long roundNanos() {
         return leader.hasJustAnswered()
-                ? Math.max(MIN_ROUND.toNanos(), Math.min(bid.ttl().toNanos() / 3, MAX_ROUND.toNanos()))
+                ? Math.max(MIN_ROUND.toNanos(), Math.min(parameters.ttl().toNanos() / 3, MAX_ROUND.toNanos()))
                 : FIRST_ROUND.toNanos();
     }
 
@@ -121,13 +121,13 @@ public final class QueuedAttempt implements Attempt {
 
     private CompletableFuture<Grant> send(Node node, long due) {
         long sent = loop.nanoTime();
-        boolean keepPlace = bid.waitEnd() - due > 0;
+        boolean keepPlace = parameters.waitEnd() - due > 0;
         AcquireLockRequest request = AcquireLockRequest.newBuilder()
-                .setName(bid.name())
-                .setTtlMillis((int) bid.ttl().toMillis())
+                .setName(parameters.name())
+                .setTtlMillis((int) parameters.ttl().toMillis())
                 .setWaitMillis(GrantedHold.millis(due - sent))
-                .setOwner(bid.owner())
-                .setHost(bid.host())
+                .setOwner(parameters.owner())
+                .setHost(parameters.host())
                 .setContender(contender)
                 .setKeepPlace(keepPlace)
                 .build();
@@ -154,11 +154,11 @@ public final class QueuedAttempt implements Attempt {
     private void granted(Grant grant) {
         // Unlike the handle, the contender also stops a delayed copy of the request for the lock.
         ReleaseLockRequest release = openCalls > 1 ? release() : release(grant.answer());
-        Hold hold = new GrantedHold(bid, grant.answer(), grant.safeUntil(), release, client);
-        if (HeldLock.isUsable(hold, bid.ttl(), loop.nanoTime())) {
+        Hold hold = new GrantedHold(parameters, grant.answer(), grant.safeUntil(), release, client);
+        if (HeldLock.isUsable(hold, parameters.ttl(), loop.nanoTime())) {
             result.complete(hold);
         } else {
-            tryAgain(bid.unanswered("the lock had ended when the answer arrived"));
+            tryAgain(parameters.unanswered("the lock had ended when the answer arrived"));
         }
     }
 
@@ -166,8 +166,8 @@ public final class QueuedAttempt implements Attempt {
         if (!(failure instanceof MusterException refusal)) {
             result.completeExceptionally(failure);
         } else if (refusal.reason() == Reason.UNAVAILABLE) {
-            tryAgain(bid.unanswered(refusal.detail()));
-        } else if (refusal.reason() != Reason.CONFLICT || loop.nanoTime() - bid.waitEnd() >= 0) {
+            tryAgain(parameters.unanswered(refusal.detail()));
+        } else if (refusal.reason() != Reason.CONFLICT || loop.nanoTime() - parameters.waitEnd() >= 0) {
             result.completeExceptionally(refusal);
         } else if (due - loop.nanoTime() > FIRST_ROUND.toNanos() / 2) {
             // The node has not waited.
@@ -181,7 +181,7 @@ public final class QueuedAttempt implements Attempt {
     /** Begins another round after a pause, or ends the attempt with this failure if no time is left. */
     private void tryAgain(MusterException failure) {
         Duration pause = backoff.next();
-        if (bid.end() - loop.nanoTime() > pause.toNanos()) {
+        if (parameters.end() - loop.nanoTime() > pause.toNanos()) {
             loop.schedule(pause, this::nextRound);
         } else {
             result.completeExceptionally(failure);
@@ -196,11 +196,11 @@ public final class QueuedAttempt implements Attempt {
             ended.complete(null);
             return;
         }
-        long expiry = loop.nanoTime() + bid.ttl().toNanos();
+        long expiry = loop.nanoTime() + parameters.ttl().toNanos();
         Futures.whenDone(
                 client.release(
-                        bid.name(),
-                        deadline -> leader.race(deadline, this::releaseAt),
+                        parameters.name(),
+                        deadline -> leader.hedge(deadline, this::releaseAt),
                         () -> expiry - loop.nanoTime() > 0),
                 (nothing, never) -> ended.complete(null));
     }
@@ -215,14 +215,14 @@ public final class QueuedAttempt implements Attempt {
 
     private ReleaseLockRequest release(AcquireLockResponse grant) {
         return ReleaseLockRequest.newBuilder()
-                .setName(bid.name())
+                .setName(parameters.name())
                 .setHandle(grant.getHandle())
                 .build();
     }
 
     private ReleaseLockRequest release() {
         return ReleaseLockRequest.newBuilder()
-                .setName(bid.name())
+                .setName(parameters.name())
                 .setContender(contender)
                 .build();
     }

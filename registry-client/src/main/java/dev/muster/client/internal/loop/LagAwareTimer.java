@@ -8,7 +8,7 @@ import java.time.Duration;
  * that it waits for may be unread. Taking that for a silent node would cause further calls and connections, and more lag. Never for
  * times on which safety depends. Confined to the event loop.
  */
-public final class PatientTimer implements EventLoop.Timer {
+public final class LagAwareTimer implements EventLoop.Timer {
     /** The task runs after this extension even if the loop still lags. */
     static final Duration MAX_EXTENSION = Duration.ofSeconds(30);
 
@@ -24,7 +24,7 @@ public final class PatientTimer implements EventLoop.Timer {
     private final long latestNanos;
     private EventLoop.Timer current = () -> {};
 
-    private PatientTimer(EventLoop loop, Duration delay, Runnable task) {
+    private LagAwareTimer(EventLoop loop, Duration delay, Runnable task) {
         this.loop = loop;
         this.delay = delay;
         this.task = task;
@@ -33,7 +33,7 @@ public final class PatientTimer implements EventLoop.Timer {
 
     /** Runs the task after the delay. The delay begins again if the lag of the loop can explain that nothing happened within it. */
     public static EventLoop.Timer start(EventLoop loop, Duration delay, Runnable task) {
-        PatientTimer timer = new PatientTimer(loop, delay, task);
+        LagAwareTimer timer = new LagAwareTimer(loop, delay, task);
         timer.schedule();
         return timer;
     }

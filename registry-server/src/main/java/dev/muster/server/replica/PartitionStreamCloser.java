@@ -17,11 +17,11 @@ import org.slf4j.LoggerFactory;
  * stream is served for some time first. If no node has a majority, a client therefore still receives its lists, and it goes from node
  * to node slowly. Thread-safe.
  */
-public final class Dismissals {
+public final class PartitionStreamCloser {
     /** The shortest time for which a stream is served. */
     public static final Duration MIN_STAY = Duration.ofSeconds(5);
 
-    private static final Logger LOG = LoggerFactory.getLogger(Dismissals.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionStreamCloser.class);
 
     private static final Error CUT_OFF = Statuses.error(
             Reason.REASON_UNAVAILABLE,
@@ -35,7 +35,7 @@ public final class Dismissals {
     private boolean wasCutOff = true;
 
     /** {@code nanos} is a monotonic clock. */
-    public Dismissals(MajorityContact contact, LongSupplier nanos) {
+    public PartitionStreamCloser(MajorityContact contact, LongSupplier nanos) {
         this.contact = contact;
         this.nanos = nanos;
     }
@@ -45,7 +45,7 @@ public final class Dismissals {
         return add(MIN_STAY, end);
     }
 
-    /** Adds a stream whose client pays more for a change of nodes. It has the longer stay if the node is cut off already. */
+    /** Adds a stream that is expensive to reconnect, such as xDS. It has the longer stay if the node is cut off already. */
     public Stay add(Duration longerStay, Consumer<Error> end) {
         Stay stay = new Stay(nanos.getAsLong() + (contact.isCutOff() ? longerStay : MIN_STAY).toNanos(), end);
         synchronized (stays) {

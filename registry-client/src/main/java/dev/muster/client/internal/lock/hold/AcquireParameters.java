@@ -16,7 +16,7 @@ import java.time.Duration;
  * @param waitEnd until this time another process may hold the lock
  * @param end until this time the registry has to answer
  */
-public record Bid(String name, Duration ttl, String owner, String host, long waitEnd, long end) {
+public record AcquireParameters(String name, Duration ttl, String owner, String host, long waitEnd, long end) {
     private static final Duration MAX_WAIT = Duration.ofDays(36_500);
 
     /** Returns the time, or the longest one that fits into the clock. */
@@ -25,8 +25,8 @@ public record Bid(String name, Duration ttl, String owner, String host, long wai
     }
 
     /** Returns a copy that waits until this time at most. */
-    public Bid until(long limit) {
-        return waitEnd - limit <= 0 ? this : new Bid(name, ttl, owner, host, limit, limit + (end - waitEnd));
+    public AcquireParameters until(long limit) {
+        return waitEnd - limit <= 0 ? this : new AcquireParameters(name, ttl, owner, host, limit, limit + (end - waitEnd));
     }
 
     /** The failure of an attempt that has no definite answer. */

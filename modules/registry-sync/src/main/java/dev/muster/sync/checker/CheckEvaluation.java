@@ -17,10 +17,10 @@ import java.util.Optional;
  * @param roles who runs the check
  * @param evidence the probes of this checker
  * @param askedSince since when the second checker can have known the listed result
- * @param heldUntil until when the silence of this host is not believed
+ * @param heldUntil until when timeouts of this host are ignored, because the checker may be partitioned
  * @param now the time
  */
-record Situation(
+record CheckEvaluation(
         Check check, Listed listed, Roles roles, Evidence evidence, long askedSince, long heldUntil, long now) {
     private static final long SECOND_OPINION_MILLIS = 30_000;
     private static final long STEADY_MILLIS = 60_000;

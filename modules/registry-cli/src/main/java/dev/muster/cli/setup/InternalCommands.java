@@ -32,13 +32,13 @@ import picocli.CommandLine.Parameters;
         hidden = true,
         header = "Commands for the scripts of the installation.",
         description = "They need --endpoints, and use only those nodes.")
-public final class TourCommand {
+public final class InternalCommands {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
     private final Context context;
 
     /** Creates the command. */
-    public TourCommand(Context context) {
+    public InternalCommands(Context context) {
         this.context = context;
     }
 

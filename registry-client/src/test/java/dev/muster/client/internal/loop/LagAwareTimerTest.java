@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-final class PatientTimerTest {
+final class LagAwareTimerTest {
     private static final Duration DELAY = Duration.ofSeconds(3);
 
     private final ManualEventLoop loop = new ManualEventLoop();
     private final AtomicInteger runs = new AtomicInteger();
-    private final EventLoop.Timer timer = PatientTimer.start(loop, DELAY, runs::incrementAndGet);
+    private final EventLoop.Timer timer = LagAwareTimer.start(loop, DELAY, runs::incrementAndGet);
 
     @AfterEach
     void close() {
@@ -45,7 +45,7 @@ final class PatientTimerTest {
 
     @Test
     void endlessLagDelaysTheTaskForALimitedTime() {
-        for (int i = 0; i <= PatientTimer.MAX_EXTENSION.toSeconds() / 5; i++) {
+        for (int i = 0; i <= LagAwareTimer.MAX_EXTENSION.toSeconds() / 5; i++) {
             assertThat(runs).hasValue(0);
             wakeLate(Duration.ofSeconds(2));
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the hidden commands, in the words with which {@code hosts.sh} of each release calls them. */
-final class TourCommandTest {
+final class InternalCommandsTest {
     private static final String OPTIONS = " --seconds 0 --endpoints 127.0.0.1:7440,127.0.0.1:7450 --members a,b";
 
     private final Shell shell = new Shell();

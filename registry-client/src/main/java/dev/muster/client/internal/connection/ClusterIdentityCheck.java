@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * late for a write, and an error has no header. Therefore a client that knows of other clusters asks a node for its status before
  * the first call to it, and again after each failure of the connection. Confined to the event loop.
  */
-final class AnswerGuard {
+final class ClusterIdentityCheck {
     private final Supplier<HomeCluster> home;
     private final NodePool nodePool;
 
@@ -26,13 +26,13 @@ final class AnswerGuard {
 
     private long admittedEpoch;
 
-    AnswerGuard(Supplier<HomeCluster> home, NodePool nodePool) {
+    ClusterIdentityCheck(Supplier<HomeCluster> home, NodePool nodePool) {
         this.home = home;
         this.nodePool = nodePool;
     }
 
     /** Returns whether the node has to show its status before it gets a request. */
-    boolean doubts(String address) {
+    boolean needsCheck(String address) {
         return (home.get().knowsOtherClusters() || refusedNodes.contains(address)) && !knows(address);
     }
 

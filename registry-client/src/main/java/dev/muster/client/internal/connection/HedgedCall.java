@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the type of the result
  */
-final class Race<R> {
+final class HedgedCall<R> {
     /** Each node has several turns, because a follower is silent while its leader is. */
     private static final int TURNS = 16;
 
-    private static final Duration MIN_PATIENCE = Duration.ofMillis(100);
-    private static final Duration MAX_PATIENCE = Duration.ofMillis(500);
+    private static final Duration MIN_HEDGE_DELAY = Duration.ofMillis(100);
+    private static final Duration MAX_HEDGE_DELAY = Duration.ofMillis(500);
 
     /** A node counts as unreachable when a call has timed out, so no call gets less time. */
     private static final Duration MIN_CALL_TIMEOUT = Duration.ofSeconds(1);
@@ -69,19 +69,19 @@ final class Race<R> {
     private boolean metOtherCluster;
     private boolean waitsForNode;
 
-    /** Selects the node at which races begin. */
+    /** Selects the node at which hedged calls begin. */
     interface Route {
         String first();
 
-        /** Records which node has given the result of a race. */
+        /** Records which node has given the result of a hedged call. */
         void won(String first, String winner);
     }
 
     /** No node counts as slow before {@code dueNanos}, because the operation may wait there until then. */
     record Plan(Route route, long dueNanos, long deadlineNanos) {}
 
-    /** Completing {@code result} ends the race, and cancelling it also its calls. While no node can be reached, {@code outage} gives what to wait for. */
-    Race(
+    /** Completing {@code result} ends the hedged call, and cancelling it also its calls. While no node can be reached, {@code outage} gives what to wait for. */
+    HedgedCall(
             EventLoop loop,
             NodePool nodePool,
             UnaryCalls calls,
@@ -148,7 +148,7 @@ final class Race<R> {
         String address = nextAddress;
         List<String> addresses = nodePool.addresses();
         nextAddress = addresses.get((addresses.indexOf(address) + 1) % addresses.size());
-        attemptAfter(untilDue().plus(patience()));
+        attemptAfter(untilDue().plus(hedgeDelay()));
         CompletableFuture<R> attempt =
                 CompletableFuture.completedFuture(new Attempt(address)).thenCompose(operation);
         Futures.whenDone(attempt, (value, failure) -> attemptEnded(address, value, failure));
@@ -164,7 +164,7 @@ final class Race<R> {
                 metOtherCluster = refusal.reason() == Reason.WRONG_CLUSTER;
                 problem = refusal.detail();
             }
-            attemptAfter(shorter(backoff.next(), patience()));
+            attemptAfter(shorter(backoff.next(), hedgeDelay()));
             return;
         }
         plan.route().won(firstAddress, address);
@@ -184,8 +184,8 @@ final class Race<R> {
         return Duration.ofNanos(Math.max(0, plan.dueNanos() - loop.nanoTime()));
     }
 
-    private Duration patience() {
-        return longer(MIN_PATIENCE, shorter(time.dividedBy(TURNS), MAX_PATIENCE));
+    private Duration hedgeDelay() {
+        return longer(MIN_HEDGE_DELAY, shorter(time.dividedBy(TURNS), MAX_HEDGE_DELAY));
     }
 
     /** The only address may stand for several nodes, and only a timeout makes the pool connect to another one of them. */
@@ -201,7 +201,7 @@ final class Race<R> {
         return first.compareTo(second) > 0 ? first : second;
     }
 
-    /** The calls of one attempt. It makes no further one when the race is over. */
+    /** The calls of one attempt. It makes no further one when the hedged call is over. */
     private final class Attempt implements UnaryCalls.Node {
         private final String address;
 
