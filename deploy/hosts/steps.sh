@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: Apache-2.0
-# The steps of a plan, one function for each constant of dev.muster.planner.Action. Each gets the arguments of its step,
+# The steps of a plan, one function for each constant of dev.muster.planner.StepKind. Each gets the arguments of its step,
 # and its hosts in targets. They decide nothing, and end the script when they fail. hosts.sh sources this file.
 # shellcheck disable=SC2034,SC2154 # hosts.sh and its other files share these variables.
 

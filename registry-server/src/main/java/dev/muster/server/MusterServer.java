@@ -2,7 +2,7 @@
 package dev.muster.server;
 
 import dev.muster.config.HostPort;
-import dev.muster.config.node.Member;
+import dev.muster.config.node.ConfiguredMember;
 import dev.muster.core.RegistryState;
 import dev.muster.server.check.CheckCensus;
 import dev.muster.server.config.ServerConfig;
@@ -113,7 +113,7 @@ public final class MusterServer implements AutoCloseable {
         LoopbackAddressCheck.problem(
                         config.listen(),
                         rpc.address(),
-                        config.peers().stream().map(Member::client).toList(),
+                        config.peers().stream().map(ConfiguredMember::client).toList(),
                         InetAddress::getByName)
                 .ifPresent(this::warn);
         LOG.info(

@@ -2,7 +2,7 @@
 package dev.muster.cli;
 
 import dev.muster.cli.context.Connector;
-import dev.muster.cli.context.Settings;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Console;
 import dev.muster.client.MusterClient;
@@ -55,7 +55,7 @@ public final class Main {
                 : Preloading.start(Path.of(list), ClassLoader.getSystemClassLoader());
     }
 
-    private static MusterClient connect(Settings settings, Duration sessionTtl) {
+    private static MusterClient connect(CommandSettings settings, Duration sessionTtl) {
         if (!"1".equals(System.getenv("MUSTER_DEBUG"))) {
             // Log messages of libraries would mix with the output of the command.
             LogManager.getLogManager().reset();

@@ -5,7 +5,7 @@ import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Connector;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.Converters;
-import dev.muster.cli.context.ErrorMapper;
+import dev.muster.cli.context.ExitMapper;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.MemoryShortage;
 import dev.muster.cli.context.StopSignal;
@@ -125,7 +125,7 @@ final class Program {
         MemoryShortage.in(problem).ifPresent(error -> {
             throw error;
         });
-        CliException failure = ErrorMapper.toCliException(problem);
+        CliException failure = ExitMapper.toCliException(problem);
         console.talk(String.valueOf(failure.getMessage()));
         trace(problem);
         return failure.exitCode().number();

@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.context.Settings;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.config.HostPort;
 import dev.muster.tls.TlsFiles;
 import java.net.Inet4Address;
@@ -37,7 +37,7 @@ final class XdsCommand {
                 "Example: muster xds bootstrap --endpoints registry.example.org:7440 > xds.json"
             })
     int bootstrap() {
-        Settings settings = context.settings();
+        CommandSettings settings = context.settings();
         String client = hostName();
         JsonObject locality = new JsonObject();
         List.of("region", "zone", "sub_zone").forEach(part -> locality.addProperty(part, ""));
@@ -66,7 +66,7 @@ final class XdsCommand {
      *
      * @param client decides the order of the nodes, so that not all clients connect to the same one
      */
-    private static String target(Settings settings, String client) {
+    private static String target(CommandSettings settings, String client) {
         List<String> endpoints = new ArrayList<>(settings.endpoints().addresses());
         if (endpoints.size() == 1) {
             return parse(endpoints.get(0), settings).toString();
@@ -97,7 +97,7 @@ final class XdsCommand {
         return (ipv4 == 0 ? "ipv6:" : "ipv4:") + targets.stream().collect(Collectors.joining(","));
     }
 
-    private static HostPort parse(String endpoint, Settings settings) {
+    private static HostPort parse(String endpoint, CommandSettings settings) {
         try {
             return HostPort.parse(endpoint);
         } catch (IllegalArgumentException e) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.Shell.Run;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Settings;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.output.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -95,14 +95,14 @@ final class ArgumentScannerTest {
         Path inner = Files.writeString(folder.resolve("inner"), "--namespace \"a b\" '@" + outer + "'");
         Files.writeString(outer, "services # --no-such\n'@" + inner + "'\n");
         assertThat(shell.run("@" + outer, "ls").exitCode()).isZero();
-        assertThat(shell.muster.settings).extracting(Settings::namespace).isEqualTo("a b");
+        assertThat(shell.muster.settings).extracting(CommandSettings::namespace).isEqualTo("a b");
     }
 
     @ParameterizedTest
     @CsvSource({"@@pom.xml, @pom.xml", "@no-such-file, @no-such-file", "@, @"})
     void argumentThatNamesNoFileStays(String argument, String value) {
         shell.run("services", "ls", "--namespace", argument);
-        assertThat(shell.muster.settings).extracting(Settings::namespace).isEqualTo(value);
+        assertThat(shell.muster.settings).extracting(CommandSettings::namespace).isEqualTo(value);
     }
 
     @Test

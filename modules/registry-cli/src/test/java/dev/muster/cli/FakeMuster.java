@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
-import dev.muster.cli.context.Settings;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.client.AccessAdmin;
 import dev.muster.client.Backups;
 import dev.muster.client.Change;
@@ -65,14 +65,14 @@ public final class FakeMuster implements MusterClient {
 
     public volatile @Nullable RuntimeException refusal;
 
-    public @Nullable Settings settings;
+    public @Nullable CommandSettings settings;
 
     public @Nullable Duration sessionTtl;
 
     public boolean closed;
 
     /** Connects a command to this client. */
-    public MusterClient connect(Settings withSettings, Duration withTtl) {
+    public MusterClient connect(CommandSettings withSettings, Duration withTtl) {
         settings = withSettings;
         sessionTtl = withTtl;
         return this;

@@ -4,9 +4,9 @@ package dev.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.Shell.Run;
-import dev.muster.cli.context.ErrorMapper;
+import dev.muster.cli.context.ExitMapper;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.context.Settings;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.output.Console;
 import dev.muster.cli.output.Format;
 import dev.muster.client.MusterException.Reason;
@@ -130,9 +130,9 @@ final class ProgramTest {
                 .isEqualTo(settings(List.of("n3:3"), "--endpoints", "dev", Format.JSON, Duration.ofMillis(250)));
     }
 
-    private static Settings settings(
+    private static CommandSettings settings(
             List<String> endpoints, String origin, String namespace, Format format, Duration timeout) {
-        return new Settings(
+        return new CommandSettings(
                 new Endpoints(endpoints, origin), true, namespace, format, timeout, Optional.empty(), Optional.empty());
     }
 
@@ -211,7 +211,7 @@ final class ProgramTest {
         shell.muster.cluster.status.add(FakeCluster.leader("a", 7440));
         Run run = shell.run("services", "ls");
         assertThat(run.exitCode())
-                .isEqualTo(ErrorMapper.exitCode(reason).number())
+                .isEqualTo(ExitMapper.exitCode(reason).number())
                 .isBetween(1, 4);
         assertThat(run.talk()).startsWith("detail\\nof it [" + reason + "]").hasLineCount(1);
         assertThat(shell.muster.closed).isTrue();

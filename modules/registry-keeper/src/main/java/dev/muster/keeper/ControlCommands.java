@@ -7,7 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
-import dev.muster.keeper.incident.Journal;
+import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.unit.Unit;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +32,7 @@ final class ControlCommands {
 
     private final Map<String, Unit> units;
     private final Map<String, String> invalid;
-    private final Journal journal;
+    private final IncidentJournal journal;
     private final IncidentArchive archive;
     private final Executor loop;
     private final Supplier<Instant> now;
@@ -41,7 +41,7 @@ final class ControlCommands {
     ControlCommands(
             Map<String, Unit> units,
             Map<String, String> invalid,
-            Journal journal,
+            IncidentJournal journal,
             IncidentArchive archive,
             Executor loop,
             Supplier<Instant> now,

@@ -8,7 +8,7 @@ import dev.muster.keeper.incident.ArchiveBounds;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentUploader;
-import dev.muster.keeper.incident.Journal;
+import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.memory.Replacement.EventType;
@@ -72,7 +72,7 @@ final class Keeper implements AutoCloseable {
     private final Map<String, Unit> units = Collections.synchronizedMap(new LinkedHashMap<>());
     private final FileChannel lock;
     private final LogRotation logs;
-    private final Journal journal;
+    private final IncidentJournal journal;
     private final @Nullable UnitRegistrations registrations;
     private final @Nullable IncidentUploader uploader;
     private final @Nullable RegistryWatch registry;
@@ -84,7 +84,7 @@ final class Keeper implements AutoCloseable {
             createPrivateFolder(config.data().resolve(name));
         }
         logs = new LogRotation(config.data());
-        journal = Journal.open(config.data());
+        journal = IncidentJournal.open(config.data());
         recordInterrupted();
         MusterClient client = config.endpoints().isEmpty() ? null : connect(config);
         uploader = client == null ? null : new IncidentUploader(journal, client);

@@ -14,9 +14,9 @@ final class Certificates {
     private final Request request;
     private final Folder folder;
     private final Cluster cluster;
-    private final Plan plan;
+    private final PlanBuilder plan;
 
-    Certificates(Input input, Cluster cluster, Plan plan) {
+    Certificates(Input input, Cluster cluster, PlanBuilder plan) {
         this.request = input.request();
         this.folder = input.folder();
         this.cluster = cluster;
@@ -49,7 +49,7 @@ final class Certificates {
     /** Creates the authority if there is none, and the certificates that are missing. */
     void issue() {
         if (folder.trusted().isEmpty()) {
-            plan.add(Action.CREATE_AUTHORITY, owners(cluster.seats()));
+            plan.add(StepKind.CREATE_AUTHORITY, owners(cluster.seats()));
             plan.done(folder.path()
                     + " has the certificate authority and the certificate of the operator: keep it in a safe place");
             return;
@@ -58,7 +58,7 @@ final class Certificates {
                 .filter(this::hasCertificateOfAnotherHost)
                 .toList();
         outdated.forEach(seat ->
-                plan.add(Action.DISCARD_CERTIFICATE, List.of(seat.member().node())));
+                plan.add(StepKind.DISCARD_CERTIFICATE, List.of(seat.member().node())));
         List<String> missing = new ArrayList<>(owners(cluster.seats().stream()
                 .filter(seat -> outdated.contains(seat)
                         || !folder.hasCertificate(seat.member().node()))
@@ -67,7 +67,7 @@ final class Certificates {
                 .filter(name -> !folder.hasCertificate(name))
                 .forEach(missing::add);
         if (!missing.isEmpty()) {
-            plan.add(Action.ISSUE, missing);
+            plan.add(StepKind.ISSUE, missing);
         }
     }
 
@@ -89,7 +89,7 @@ final class Certificates {
         if (seat.host().hasNode() || !folder.hasCertificate(node)) {
             return false;
         }
-        return Restore.isWanted(request, cluster)
+        return RestoreRules.isWanted(request, cluster)
                 ? !folder.certifies(node, seat.host().address())
                 : cluster.isNew() && !folder.certifies(node, seat.host());
     }
@@ -107,7 +107,7 @@ final class Certificates {
                 .flatMap(node -> node.getValue().stream())
                 .distinct()
                 .toList();
-        if (!others.isEmpty() && !Restore.isWanted(request, cluster)) {
+        if (!others.isEmpty() && !RestoreRules.isWanted(request, cluster)) {
             plan.problem(
                     folder.path() + " has the certificates of another cluster, with the hosts "
                             + String.join(" ", others)

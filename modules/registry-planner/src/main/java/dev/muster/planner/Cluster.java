@@ -19,7 +19,7 @@ record Cluster(Survey survey, List<Seat> seats, Peers peers, boolean isNew, Opti
      *
      * @param movedFrom the endpoint in {@code peers}, if it does not lead to the host any more
      */
-    record Seat(Host host, Member member, Optional<String> movedFrom) {
+    record Seat(Host host, PeerEntry member, Optional<String> movedFrom) {
         boolean hasMoved() {
             return movedFrom.isPresent();
         }
@@ -33,7 +33,7 @@ record Cluster(Survey survey, List<Seat> seats, Peers peers, boolean isNew, Opti
         return seats.stream().filter(condition).map(Seat::host).toList();
     }
 
-    Member memberOn(Host host) {
+    PeerEntry memberOn(Host host) {
         return seats.stream()
                 .filter(seat -> seat.host().equals(host))
                 .findFirst()
@@ -52,6 +52,6 @@ record Cluster(Survey survey, List<Seat> seats, Peers peers, boolean isNew, Opti
 
     /** Returns the client port of new nodes. */
     int port() {
-        return peers.isEmpty() ? Member.DEFAULT_PORT : peers.members().get(0).port();
+        return peers.isEmpty() ? PeerEntry.DEFAULT_PORT : peers.members().get(0).port();
     }
 }

@@ -101,14 +101,14 @@ record Host(String destination, Facts facts) {
 
     /** Whether the settings of this host name the node of another one, now or before their last change. */
     boolean knows(Host other) {
-        Predicate<Member> isOther = member -> member.name().equals(other.name())
+        Predicate<PeerEntry> isOther = member -> member.name().equals(other.name())
                 || member.place().equals(other.name())
                 || other.hasAddress(member.place())
                 || other.entriesOf(other.node()).anyMatch(member::isSameAs);
         return entriesOf(other.node()).anyMatch(isOther);
     }
 
-    private Stream<Member> entriesOf(String node) {
+    private Stream<PeerEntry> entriesOf(String node) {
         return Stream.of(peers(), formerPeers()).flatMap(each -> each.withNode(node).stream());
     }
 

@@ -33,7 +33,7 @@ record Input(Request request, Folder folder, Map<Topic, Map<String, Facts>> answ
                 Request.of(about.apply("request").getOrDefault("-", Facts.NONE)),
                 Folder.of(about.apply("folder").getOrDefault("-", Facts.NONE)),
                 Stream.of(Topic.values())
-                        .collect(Collectors.toMap(topic -> topic, topic -> about.apply(Step.word(topic)))));
+                        .collect(Collectors.toMap(topic -> topic, topic -> about.apply(HostStep.word(topic)))));
     }
 
     /** Returns the answers by host; none if the script has not asked yet. */

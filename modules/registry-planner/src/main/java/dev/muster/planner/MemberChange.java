@@ -14,9 +14,9 @@ final class MemberChange {
     private final Folder folder;
     private final Cluster cluster;
     private final Security security;
-    private final Plan plan;
+    private final PlanBuilder plan;
 
-    MemberChange(Input input, Cluster cluster, Security security, Plan plan) {
+    MemberChange(Input input, Cluster cluster, Security security, PlanBuilder plan) {
         this.request = input.request();
         this.folder = input.folder();
         this.cluster = cluster;
@@ -39,20 +39,20 @@ final class MemberChange {
     void change() {
         List<Host> hosts = cluster.hosts();
         List<Host> added = cluster.hosts(this::isNew);
-        plan.on(added, Action.MARK, MARK);
-        plan.on(added, Action.CONFIGURE);
-        plan.on(hosts, Action.START);
+        plan.on(added, StepKind.MARK, MARK);
+        plan.on(added, StepKind.CONFIGURE);
+        plan.on(hosts, StepKind.START);
         if (request.command() == Command.ADD || cluster.leaving().isPresent()) {
-            List<String> words = new ArrayList<>(List.of(Step.word(request.command())));
+            List<String> words = new ArrayList<>(List.of(HostStep.word(request.command())));
             cluster.leaving().ifPresent(words::add);
             added.forEach(host -> words.add(cluster.memberOn(host).node()));
             plan.done("members: " + String.join(" ", words));
-            plan.on(hosts.subList(0, 1), Action.CHANGE_MEMBERS, words.toArray(String[]::new));
+            plan.on(hosts.subList(0, 1), StepKind.CHANGE_MEMBERS, words.toArray(String[]::new));
         }
-        plan.on(hosts, Action.CONFIGURE);
-        plan.on(hosts, Action.AWAIT);
+        plan.on(hosts, StepKind.CONFIGURE);
+        plan.on(hosts, StepKind.AWAIT);
         if (cluster.isComplete()) {
-            plan.on(cluster.hosts(seat -> isNew(seat) || !seat.host().mark().isEmpty()), Action.UNMARK);
+            plan.on(cluster.hosts(seat -> isNew(seat) || !seat.host().mark().isEmpty()), StepKind.UNMARK);
         }
         request.lost().ifPresent(this::stop);
     }
@@ -63,13 +63,13 @@ final class MemberChange {
 
     /** The lost host is asked last, because it usually keeps ssh waiting. */
     private void stop(String lost) {
-        Facts facts = plan.ask(Topic.LOST, new Step(Action.ASK_LOST, List.of(lost), List.of()))
+        Facts facts = plan.ask(Topic.LOST, new HostStep(StepKind.ASK_LOST, List.of(lost), List.of()))
                 .getOrDefault(lost, Facts.NONE);
         Optional<Host> host = Host.of(lost, facts);
         if (host.isEmpty()) {
             plan.say(lost + " does not answer. If it ever comes back, stop its node: hosts.sh down " + lost);
         } else if (hasLeft(host.get())) {
-            plan.on(List.of(host.get()), Action.STOP);
+            plan.on(List.of(host.get()), StepKind.STOP);
         } else {
             plan.say("nothing is stopped on " + lost + ", because it has no node that was a member of this cluster");
         }

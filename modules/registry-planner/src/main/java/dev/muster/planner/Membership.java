@@ -19,9 +19,9 @@ final class Membership {
     private final Request request;
     private final Folder folder;
     private final Survey survey;
-    private final Plan plan;
+    private final PlanBuilder plan;
 
-    Membership(Input input, Survey survey, Plan plan) {
+    Membership(Input input, Survey survey, PlanBuilder plan) {
         this.request = input.request();
         this.folder = input.folder();
         this.survey = survey;
@@ -76,13 +76,13 @@ final class Membership {
     private Cluster founded() {
         if (request.command() != Command.UP) {
             throw plan.refuse(
-                    "there is no node on " + Plan.names(survey.hosts()) + " (expected: the hosts of a cluster); to"
-                            + " install a new cluster, run: hosts.sh up " + Plan.names(survey.hosts()));
+                    "there is no node on " + PlanBuilder.names(survey.hosts()) + " (expected: the hosts of a cluster); to"
+                            + " install a new cluster, run: hosts.sh up " + PlanBuilder.names(survey.hosts()));
         }
         List<Cluster.Seat> seats = new ArrayList<>();
         for (Host host : survey.hosts()) {
-            Member member =
-                    new Member("n" + (seats.size() + 1), survey.endpointOf(host, Member.DEFAULT_PORT), host.name());
+            PeerEntry member =
+                    new PeerEntry("n" + (seats.size() + 1), survey.endpointOf(host, PeerEntry.DEFAULT_PORT), host.name());
             seats.add(new Cluster.Seat(host, member, Optional.empty()));
             requireNoData(host, plan);
         }
@@ -91,13 +91,13 @@ final class Membership {
 
     private Cluster existing(Host witness) {
         Peers before = witness.peers();
-        Optional<Member> leaving = request.lost().flatMap(lost -> leaving(lost, before));
+        Optional<PeerEntry> leaving = request.lost().flatMap(lost -> leaving(lost, before));
         Peers remaining = leaving.map(before::without).orElse(before);
         Peers known = newHost().map(host -> withNew(host, remaining, before)).orElse(remaining);
 
         List<Cluster.Seat> seats = new ArrayList<>();
         for (Host host : survey.hosts()) {
-            Optional<Member> member = known.on(host);
+            Optional<PeerEntry> member = known.on(host);
             if (member.isEmpty()) {
                 notAMember(host.destination(), known);
             } else if (host.hasNode() && !host.knows(witness) && !witness.knows(host)) {
@@ -108,16 +108,16 @@ final class Membership {
                 seats.add(seat(host, member.get()));
             }
         }
-        List<Member> absent = new ArrayList<>();
+        List<PeerEntry> absent = new ArrayList<>();
         for (String host : survey.absent().keySet()) {
             known.on(host)
                     .ifPresentOrElse(
-                            member -> absent.add(new Member(member.node(), member.endpoint(), Host.nameOf(host))),
+                            member -> absent.add(new PeerEntry(member.node(), member.endpoint(), Host.nameOf(host))),
                             () -> notAMember(host, known));
         }
         Peers peers = peers(seats, absent);
         requireAll(known, peers);
-        return new Cluster(survey, seats, peers, false, leaving.map(Member::node));
+        return new Cluster(survey, seats, peers, false, leaving.map(PeerEntry::node));
     }
 
     private Optional<Host> newHost() {
@@ -127,9 +127,9 @@ final class Membership {
     }
 
     /** Returns the member on the lost host; none if an interrupted run has removed it from all settings. */
-    private Optional<Member> leaving(String lost, Peers known) {
+    private Optional<PeerEntry> leaving(String lost, Peers known) {
         // Outdated settings may have a name that another host has got since.
-        Optional<Member> member = known.on(lost)
+        Optional<PeerEntry> member = known.on(lost)
                 .or(() -> survey.hosts().stream()
                         .flatMap(host -> host.peers().on(lost).stream())
                         .filter(outdated -> known.withNode(outdated.node()).isEmpty())
@@ -162,7 +162,7 @@ final class Membership {
             requireNoData(host, plan);
         }
         String endpoint = survey.endpointOf(host, before.members().get(0).port());
-        return known.with(new Member(host.hasNode() ? host.node() : unusedName(), endpoint, host.name()));
+        return known.with(new PeerEntry(host.hasNode() ? host.node() : unusedName(), endpoint, host.name()));
     }
 
     /** Returns a name that no node had: a removed node may come back, and its certificate may still exist. */
@@ -180,9 +180,9 @@ final class Membership {
         return "n" + (highest + 1);
     }
 
-    private Cluster.Seat seat(Host host, Member known) {
+    private Cluster.Seat seat(Host host, PeerEntry known) {
         if ((!request.command().renews() && isUnresolved(host, known)) || leadsTo(host, known)) {
-            return new Cluster.Seat(host, new Member(known.node(), known.endpoint(), host.name()), Optional.empty());
+            return new Cluster.Seat(host, new PeerEntry(known.node(), known.endpoint(), host.name()), Optional.empty());
         }
         String endpoint = survey.endpointOf(host, known.port());
         if (request.command() == Command.UP) {
@@ -191,11 +191,11 @@ final class Membership {
                     + "); to change \"peers\" on all hosts, run: hosts.sh restart "
                     + String.join(" ", request.hosts()));
         }
-        return new Cluster.Seat(host, new Member(known.node(), endpoint, host.name()), Optional.of(known.endpoint()));
+        return new Cluster.Seat(host, new PeerEntry(known.node(), endpoint, host.name()), Optional.of(known.endpoint()));
     }
 
     /** Reports hosts that cannot resolve the name in {@code peers}. That does not mean that the named host has moved. */
-    private boolean isUnresolved(Host host, Member member) {
+    private boolean isUnresolved(Host host, PeerEntry member) {
         String name = host.name();
         List<Host> unable = survey.hosts().stream()
                 .filter(each ->
@@ -209,23 +209,23 @@ final class Membership {
     }
 
     /** Any other name than that for ssh is the choice of an administrator, and stays. */
-    private boolean leadsTo(Host host, Member member) {
+    private boolean leadsTo(Host host, PeerEntry member) {
         String place = member.place();
         return place.equals(host.name())
                 ? survey.isKnownByName(host)
                 : !ADDRESS.matcher(place).matches() || host.hasAddress(place);
     }
 
-    private Peers peers(List<Cluster.Seat> seats, List<Member> absent) {
-        List<Member> members = Stream.concat(seats.stream().map(Cluster.Seat::member), absent.stream())
-                .sorted(Comparator.comparing(Member::toString))
+    private Peers peers(List<Cluster.Seat> seats, List<PeerEntry> absent) {
+        List<PeerEntry> members = Stream.concat(seats.stream().map(Cluster.Seat::member), absent.stream())
+                .sorted(Comparator.comparing(PeerEntry::toString))
                 .toList();
-        requireDistinct(members, Member::endpoint, "address");
-        requireDistinct(members, Member::node, "node");
+        requireDistinct(members, PeerEntry::endpoint, "address");
+        requireDistinct(members, PeerEntry::node, "node");
         return new Peers(members);
     }
 
-    private void requireDistinct(List<Member> members, Function<Member, String> property, String what) {
+    private void requireDistinct(List<PeerEntry> members, Function<PeerEntry, String> property, String what) {
         List<String> values = members.stream().map(property).toList();
         values.stream()
                 .distinct()
@@ -235,7 +235,7 @@ final class Membership {
     }
 
     private void requireAll(Peers known, Peers planned) {
-        for (Member member : known.members()) {
+        for (PeerEntry member : known.members()) {
             if (planned.withNode(member.node()).isEmpty()) {
                 String host = member.name().isEmpty() ? member.place() : member.name();
                 plan.problem("the cluster has the node " + member.node() + " on " + host
@@ -255,7 +255,7 @@ final class Membership {
                 + " OTHER...");
     }
 
-    static void requireNoData(Host host, Plan plan) {
+    static void requireNoData(Host host, PlanBuilder plan) {
         if (host.hasData()) {
             plan.problem(host + ": " + host.facts().text("data")
                     + " has data (expected: an empty folder for a new node); move the" + " data away");

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The setting {@code peers} of a node. Immutable. */
-record Peers(List<Member> members) {
+record Peers(List<PeerEntry> members) {
     static final Peers NONE = new Peers(List.of());
 
     Peers {
@@ -18,7 +18,7 @@ record Peers(List<Member> members) {
 
     static Peers parse(List<String> lines) {
         return new Peers(
-                lines.stream().flatMap(line -> Member.parse(line).stream()).toList());
+                lines.stream().flatMap(line -> PeerEntry.parse(line).stream()).toList());
     }
 
     boolean isEmpty() {
@@ -26,29 +26,29 @@ record Peers(List<Member> members) {
     }
 
     Set<String> nodes() {
-        return members.stream().map(Member::node).collect(Collectors.toSet());
+        return members.stream().map(PeerEntry::node).collect(Collectors.toSet());
     }
 
-    Optional<Member> withNode(String node) {
+    Optional<PeerEntry> withNode(String node) {
         return first(member -> member.node().equals(node));
     }
 
     /** Returns the member on a host of which only the destination for ssh is known. */
-    Optional<Member> on(String destination) {
+    Optional<PeerEntry> on(String destination) {
         String name = Host.nameOf(destination);
         return first(member -> member.name().equals(name)).or(() -> at(name));
     }
 
     /** Returns the member on a host: its node if it has one, else the member that was there. */
-    Optional<Member> on(Host host) {
+    Optional<PeerEntry> on(Host host) {
         return host.hasNode() ? withNode(host.node()) : on(host.destination()).or(() -> at(host.address()));
     }
 
-    Peers with(Member member) {
+    Peers with(PeerEntry member) {
         return new Peers(Stream.concat(members.stream(), Stream.of(member)).toList());
     }
 
-    Peers without(Member member) {
+    Peers without(PeerEntry member) {
         return new Peers(members.stream().filter(each -> !each.equals(member)).toList());
     }
 
@@ -58,14 +58,14 @@ record Peers(List<Member> members) {
 
     /** Returns the names or addresses, for a message. */
     String places() {
-        return members.stream().map(Member::place).collect(Collectors.joining(" "));
+        return members.stream().map(PeerEntry::place).collect(Collectors.joining(" "));
     }
 
-    private Optional<Member> at(String place) {
+    private Optional<PeerEntry> at(String place) {
         return first(member -> member.place().equals(place));
     }
 
-    private Optional<Member> first(Predicate<Member> condition) {
+    private Optional<PeerEntry> first(Predicate<PeerEntry> condition) {
         return members.stream().filter(condition).findFirst();
     }
 }

@@ -13,12 +13,12 @@ final class Planner {
 
     private final Input input;
     private final Request request;
-    private final Plan plan;
+    private final PlanBuilder plan;
     private final Cluster cluster;
     private final Security security;
     private final Certificates certificates;
 
-    private Planner(Input input, Plan plan) {
+    private Planner(Input input, PlanBuilder plan) {
         this.input = input;
         this.request = input.request();
         this.plan = plan;
@@ -28,12 +28,12 @@ final class Planner {
     }
 
     /** Returns the steps up to the end of the command, or up to the next question for the hosts. */
-    static List<Step> plan(Input input) {
-        Plan plan = new Plan(input);
+    static List<HostStep> plan(Input input) {
+        PlanBuilder plan = new PlanBuilder(input);
         try {
             new Planner(input, plan).run();
             return plan.steps();
-        } catch (Plan.End early) {
+        } catch (PlanBuilder.End early) {
             return plan.steps();
         }
     }
@@ -42,7 +42,7 @@ final class Planner {
         Restarts restarts = new Restarts(input, cluster, plan);
         Renewal renewal = new Renewal(input, cluster, certificates, restarts, plan);
         MemberChange change = new MemberChange(input, cluster, security, plan);
-        Restore.validate(request, cluster, plan);
+        RestoreRules.validate(request, cluster, plan);
         if (security == Security.TLS) {
             certificates.validate();
         }
@@ -75,7 +75,7 @@ final class Planner {
         }
         if (!cluster.isComplete()) {
             throw plan.fail(
-                    Plan.INCOMPLETE,
+                    PlanBuilder.INCOMPLETE,
                     "left out: " + String.join(" ", cluster.survey().absent().keySet())
                             + ". Run this command again when they answer, or take them out with \"hosts.sh replace\" or \"hosts.sh remove\"");
         }
@@ -84,26 +84,26 @@ final class Planner {
     private void up() {
         List<Host> hosts = cluster.hosts();
         prepare();
-        request.backup().ifPresent(backup -> plan.on(hosts, Action.RESTORE, Restore.mark(backup)));
-        plan.on(hosts, Action.CONFIGURE);
-        plan.on(hosts, Action.START);
+        request.backup().ifPresent(backup -> plan.on(hosts, StepKind.RESTORE, RestoreRules.mark(backup)));
+        plan.on(hosts, StepKind.CONFIGURE);
+        plan.on(hosts, StepKind.START);
         // With TLS that was set up by hand, the script may have no permission to register an instance.
-        plan.on(hosts, security == Security.BY_HAND ? Action.AWAIT : Action.CHECK);
+        plan.on(hosts, security == Security.BY_HAND ? StepKind.AWAIT : StepKind.CHECK);
         if (security == Security.TLS) {
-            plan.on(hosts.subList(0, 1), Action.ADMIT_KEEPERS);
+            plan.on(hosts.subList(0, 1), StepKind.ADMIT_KEEPERS);
         }
-        plan.on(cluster.hosts(seat -> !seat.host().facts().has("http")), Action.TEST_HTTP_PORTS);
+        plan.on(cluster.hosts(seat -> !seat.host().facts().has("http")), StepKind.TEST_HTTP_PORTS);
         if (cluster.isComplete()) {
             plan.on(
                     cluster.hosts(seat ->
                             request.backup().isPresent() || !seat.host().mark().isEmpty()),
-                    Action.UNMARK);
+                    StepKind.UNMARK);
         }
         reportReleases();
         plan.on(
                 hosts,
-                Action.SHOW_VARIABLES,
-                cluster.peers().members().stream().map(Member::endpoint).collect(Collectors.joining(",")));
+                StepKind.SHOW_VARIABLES,
+                cluster.peers().members().stream().map(PeerEntry::endpoint).collect(Collectors.joining(",")));
     }
 
     /** Tells the script what later steps refer to. */
@@ -111,15 +111,15 @@ final class Planner {
         for (Cluster.Seat seat : cluster.seats()) {
             plan.on(
                     List.of(seat.host()),
-                    Action.SEAT,
+                    StepKind.SEAT,
                     seat.member().node(),
                     seat.member().endpoint());
         }
         plan.add(
-                Action.PEERS,
-                cluster.peers().members().stream().map(Member::toString).toList());
+                StepKind.PEERS,
+                cluster.peers().members().stream().map(PeerEntry::toString).toList());
         if (security == Security.TLS) {
-            plan.add(Action.CREDENTIAL, List.of(certificates.credential()));
+            plan.add(StepKind.CREDENTIAL, List.of(certificates.credential()));
         }
         // A node with another name is refused, and one without "standby" does not notice a takeover.
         List<String> settings = new ArrayList<>();
@@ -127,12 +127,12 @@ final class Planner {
         setting("standby")
                 .ifPresent(addresses -> settings.add(Stream.of(addresses.split(" +", -1))
                         .collect(Collectors.joining("\", \"", "standby: [\"", "\"]"))));
-        plan.add(Action.SETTINGS, settings);
+        plan.add(StepKind.SETTINGS, settings);
         if (request.dryRun()) {
             cluster.peers()
                     .members()
                     .forEach(member -> plan.add(
-                            Action.PRINT,
+                            StepKind.PRINT,
                             List.of("member " + member.node() + " on " + member.name() + " at " + member.endpoint())));
         }
     }
@@ -158,22 +158,22 @@ final class Planner {
     private void prepare() {
         installRelease();
         // After a change of the address, a running node still listens at the old one.
-        plan.on(cluster.hosts(seat -> seat.hasMoved() || seat.host().state() == Host.State.NONE), Action.LISTEN);
+        plan.on(cluster.hosts(seat -> seat.hasMoved() || seat.host().state() == Host.State.NONE), StepKind.LISTEN);
         // The ports of a node that starts were tested before; they need not be open yet.
         plan.on(
                 cluster.hosts(seat -> seat.hasMoved() || seat.host().state() != Host.State.STARTING),
-                Action.TEST_PORTS,
+                StepKind.TEST_PORTS,
                 Integer.toString(cluster.port()));
         if (security == Security.TLS && !cluster.survey().fresh().isEmpty()) {
             certificates.issue();
-            plan.on(cluster.survey().fresh(), Action.INSTALL_CERTIFICATES);
+            plan.on(cluster.survey().fresh(), StepKind.INSTALL_CERTIFICATES);
         }
     }
 
     private void installRelease() {
         plan.on(
                 cluster.hosts(),
-                Action.INSTALL_RELEASE,
+                StepKind.INSTALL_RELEASE,
                 cluster.hosts().stream()
                         .filter(host -> !host.hasPackage() && !host.facts().has("build"))
                         .map(Host::destination)

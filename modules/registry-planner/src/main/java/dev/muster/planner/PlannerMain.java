@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 
-/** Reads an {@link Input} from standard input and prints its plan, one {@link Step} on each line. Only hosts.sh calls it. */
+/** Reads an {@link Input} from standard input and prints its plan, one {@link HostStep} on each line. Only hosts.sh calls it. */
 public final class PlannerMain {
     private PlannerMain() {}
 

@@ -17,9 +17,9 @@ final class Renewal {
     private final Cluster cluster;
     private final Certificates certificates;
     private final Restarts restarts;
-    private final Plan plan;
+    private final PlanBuilder plan;
 
-    Renewal(Input input, Cluster cluster, Certificates certificates, Restarts restarts, Plan plan) {
+    Renewal(Input input, Cluster cluster, Certificates certificates, Restarts restarts, PlanBuilder plan) {
         this.command = input.request().command();
         this.folder = input.folder();
         this.cluster = cluster;
@@ -48,8 +48,8 @@ final class Renewal {
 
     void renewCertificates() {
         certificates.issue();
-        plan.add(Action.RENEW, List.of());
-        plan.on(cluster.hosts(), Action.INSTALL_CERTIFICATES);
+        plan.add(StepKind.RENEW, List.of());
+        plan.on(cluster.hosts(), StepKind.INSTALL_CERTIFICATES);
         plan.done("the certificates of " + cluster.hosts().size() + " hosts are renewed");
     }
 
@@ -61,7 +61,7 @@ final class Renewal {
                     .distinct();
             String nodes = String.join(",", Certificates.owners(cluster.seats()));
             plan.add(
-                    Action.REPLACE_FOLDER,
+                    StepKind.REPLACE_FOLDER,
                     Stream.concat(Stream.of(nodes), authorities).toList());
             plan.done(folder.path()
                     + " has the certificate authority and the certificate of the operator: keep it in a safe place");
@@ -69,7 +69,7 @@ final class Renewal {
                     + " is new. Certificates of clients are lost with the old folder; to issue others, run: muster tls"
                     + " add NAME");
         } else {
-            plan.add(Action.ADD_AUTHORITY, List.of());
+            plan.add(StepKind.ADD_AUTHORITY, List.of());
             certificates.issue();
         }
         trust();
@@ -80,23 +80,23 @@ final class Renewal {
     /** Gives the nodes certificates of the new authority, makes them trust only that one, and ends all older connections. */
     void dropAuthority() {
         certificates.issue();
-        plan.on(cluster.hosts(), Action.INSTALL_CERTIFICATES);
-        plan.add(Action.AWAIT_CERTIFICATES, List.of());
-        plan.on(cluster.hosts(), Action.AWAIT);
+        plan.on(cluster.hosts(), StepKind.INSTALL_CERTIFICATES);
+        plan.add(StepKind.AWAIT_CERTIFICATES, List.of());
+        plan.on(cluster.hosts(), StepKind.AWAIT);
         if (folder.isReplacing()) {
-            plan.add(Action.DROP_AUTHORITY, List.of());
+            plan.add(StepKind.DROP_AUTHORITY, List.of());
             trust();
         }
         restarts.restartNodes();
         // Hosts that did not answer still have certificates of the old authority, by which the script recognizes them.
         if (cluster.isComplete()) {
-            plan.add(Action.FORGET_AUTHORITY, List.of());
+            plan.add(StepKind.FORGET_AUTHORITY, List.of());
         }
         plan.done("the nodes trust only the new authority. Copy " + folder.path() + "/ca.pem to all clients");
     }
 
     private void trust() {
-        plan.on(cluster.hosts(), Action.INSTALL_AUTHORITIES);
-        plan.add(Action.AWAIT_CERTIFICATES, List.of());
+        plan.on(cluster.hosts(), StepKind.INSTALL_AUTHORITIES);
+        plan.add(StepKind.AWAIT_CERTIFICATES, List.of());
     }
 }

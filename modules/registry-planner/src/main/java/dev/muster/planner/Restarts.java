@@ -20,9 +20,9 @@ final class Restarts {
     private final Input input;
     private final Request request;
     private final Cluster cluster;
-    private final Plan plan;
+    private final PlanBuilder plan;
 
-    Restarts(Input input, Cluster cluster, Plan plan) {
+    Restarts(Input input, Cluster cluster, PlanBuilder plan) {
         this.input = input;
         this.request = input.request();
         this.cluster = cluster;
@@ -41,8 +41,8 @@ final class Restarts {
     /** Restarts the nodes that take no part in the cluster at the same time, and then the others one after the other. */
     void restartAll() {
         if (request.atOnce()) {
-            together(cluster.hosts(), Action.RESTART);
-            plan.on(cluster.hosts(), Action.AWAIT);
+            together(cluster.hosts(), StepKind.RESTART);
+            plan.on(cluster.hosts(), StepKind.AWAIT);
             return;
         }
         List<Host> active = cluster.hosts(Restarts::isActive);
@@ -57,12 +57,12 @@ final class Restarts {
             obstacle().ifPresent(plan::problem);
             plan.stopAtProblems();
         }
-        together(unreachable, Action.RESTART);
-        together(idle, Action.RESTART_IDLE);
+        together(unreachable, StepKind.RESTART);
+        together(idle, StepKind.RESTART_IDLE);
         // Some of these may not serve before all are restarted.
-        doubtful.forEach(host -> alone(host, Action.RESTART));
+        doubtful.forEach(host -> alone(host, StepKind.RESTART));
         if (active.size() < cluster.hosts().size()) {
-            plan.on(cluster.hosts(), Action.AWAIT);
+            plan.on(cluster.hosts(), StepKind.AWAIT);
         }
         if (!active.isEmpty() || (!idle.isEmpty() && !request.dryRun())) {
             List<Host> order = order();
@@ -71,17 +71,17 @@ final class Restarts {
                     order.stream()
                             .filter(host -> active.contains(host) || spared.contains(host.destination()))
                             .toList(),
-                    Action.RESTART);
+                    StepKind.RESTART);
         }
     }
 
     /** Restarts all nodes with the release and the settings that they have. */
     void restartNodes() {
         if (request.atOnce()) {
-            plan.on(cluster.hosts(), Action.RESTART_NODE);
-            plan.on(cluster.hosts(), Action.AWAIT);
+            plan.on(cluster.hosts(), StepKind.RESTART_NODE);
+            plan.on(cluster.hosts(), StepKind.AWAIT);
         } else {
-            inTurn(order(), Action.RESTART_NODE);
+            inTurn(order(), StepKind.RESTART_NODE);
         }
     }
 
@@ -114,11 +114,11 @@ final class Restarts {
     /** Whether any host sees a node that serves, or cannot tell. Also asks former endpoints, and hosts that ssh does not reach. */
     private boolean mayAnyNodeServe() {
         String endpoints = Stream.concat(
-                        cluster.peers().members().stream().map(Member::endpoint),
+                        cluster.peers().members().stream().map(PeerEntry::endpoint),
                         cluster.seats().stream().flatMap(seat -> seat.movedFrom().stream()))
                 .collect(Collectors.joining(","));
         Map<String, Facts> answers =
-                plan.ask(Topic.SERVING, new Step(Action.ASK_SERVING, destinations(), List.of(endpoints)));
+                plan.ask(Topic.SERVING, new HostStep(StepKind.ASK_SERVING, destinations(), List.of(endpoints)));
         return destinations().stream()
                 .map(answers::get)
                 .anyMatch(facts -> facts == null || facts.has("error") || facts.has("serves"));
@@ -127,7 +127,7 @@ final class Restarts {
     /** Returns all hosts: first those whose nodes do not serve, that of the leader last. Safety does not depend on this order. */
     private List<Host> order() {
         List<String> serving =
-                plan.ask(Topic.ORDER, new Step(Action.ASK_ORDER, destinations(), List.of())).values().stream()
+                plan.ask(Topic.ORDER, new HostStep(StepKind.ASK_ORDER, destinations(), List.of())).values().stream()
                         .flatMap(facts -> facts.all("serves").stream())
                         .toList();
         return cluster.hosts().stream()
@@ -140,29 +140,29 @@ final class Restarts {
         return cluster.hosts().stream().map(Host::destination).toList();
     }
 
-    private void together(List<Host> hosts, Action restart) {
+    private void together(List<Host> hosts, StepKind restart) {
         if (!hosts.isEmpty()) {
-            plan.done("these are restarted at the same time: " + Plan.names(hosts));
+            plan.done("these are restarted at the same time: " + PlanBuilder.names(hosts));
             plan.on(hosts, restart);
         }
     }
 
-    private void inTurn(List<Host> hosts, Action restart) {
+    private void inTurn(List<Host> hosts, StepKind restart) {
         Optional<String> obstacle = obstacle();
         // Nodes that did not run at the survey may serve by now.
         if (!hosts.isEmpty() && obstacle.isPresent()) {
-            throw plan.fail(Plan.INCOMPLETE, Plan.names(hosts) + ": not restarted: " + obstacle.get());
+            throw plan.fail(PlanBuilder.INCOMPLETE, PlanBuilder.names(hosts) + ": not restarted: " + obstacle.get());
         }
         for (Host host : hosts) {
             alone(host, restart);
-            plan.on(cluster.hosts(), Action.AWAIT);
+            plan.on(cluster.hosts(), StepKind.AWAIT);
         }
     }
 
-    private void alone(Host host, Action restart) {
+    private void alone(Host host, StepKind restart) {
         plan.on(
                 cluster.hosts(seat -> !seat.host().equals(host)),
-                Action.REQUIRE_MAJORITY,
+                StepKind.REQUIRE_MAJORITY,
                 host.destination(),
                 cluster.memberOn(host).node());
         plan.done(host + " is restarted");

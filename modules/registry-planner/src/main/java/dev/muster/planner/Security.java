@@ -11,7 +11,7 @@ enum Security {
     /** Somebody has set up TLS with other files. The script can neither install certificates nor act as the operator. */
     BY_HAND;
 
-    static Security decide(Request request, Cluster cluster, Plan plan) {
+    static Security decide(Request request, Cluster cluster, PlanBuilder plan) {
         Survey survey = cluster.survey();
         List<String> modes = survey.hosts().stream()
                 .flatMap(host -> host.facts().find("manual-tls").stream())
@@ -34,7 +34,7 @@ enum Security {
     }
 
     /** In the mode "allow", nodes without certificates can still join. */
-    private static void refuseCertificates(Request request, Survey survey, boolean allowsPlaintext, Plan plan) {
+    private static void refuseCertificates(Request request, Survey survey, boolean allowsPlaintext, PlanBuilder plan) {
         String reason =
                 "TLS was set up by hand, so this script has no certificates for this cluster (expected: \"tls.ca\" is"
                         + " /etc/muster/tls/ca.pem on all hosts)";
@@ -47,7 +47,7 @@ enum Security {
         }
     }
 
-    private static void requirePlaintext(Request request, Cluster cluster, Plan plan) {
+    private static void requirePlaintext(Request request, Cluster cluster, PlanBuilder plan) {
         for (Host host : cluster.survey().fresh()) {
             if (!request.insecure()) {
                 plan.problem(host + ": the cluster does not use TLS: whoever reaches port " + cluster.port() + " or "

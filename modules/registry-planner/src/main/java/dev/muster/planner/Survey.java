@@ -18,7 +18,7 @@ record Survey(List<Host> hosts, Map<String, String> absent) {
     private static final int CLOCK_LIMIT_SECONDS = 5;
 
     /** Sorts the hosts, and reports what is wrong with each of them. */
-    static Survey of(Input input, Plan plan) {
+    static Survey of(Input input, PlanBuilder plan) {
         Request request = input.request();
         List<Host> hosts = new ArrayList<>();
         Map<String, String> absent = new LinkedHashMap<>();
@@ -48,7 +48,7 @@ record Survey(List<Host> hosts, Map<String, String> absent) {
     }
 
     /** Compares each clock with the middle one, because most clocks are right. */
-    private static void compareClocks(List<Host> hosts, long surveySeconds, Plan plan) {
+    private static void compareClocks(List<Host> hosts, long surveySeconds, PlanBuilder plan) {
         List<Host> sorted =
                 hosts.stream().sorted(Comparator.comparingLong(Host::clock)).toList();
         for (Host host : hosts) {
@@ -79,6 +79,6 @@ record Survey(List<Host> hosts, Map<String, String> absent) {
 
     /** Returns the endpoint for a node on this host: with its name if possible, because an address may change. */
     String endpointOf(Host host, int port) {
-        return Member.endpoint(isKnownByName(host) ? host.name() : host.address(), port);
+        return PeerEntry.endpoint(isKnownByName(host) ? host.name() : host.address(), port);
     }
 }

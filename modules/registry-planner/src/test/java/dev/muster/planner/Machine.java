@@ -90,7 +90,7 @@ final class Machine {
             facts.add("data /var/lib/muster");
         }
         facts.add("unfinished " + mark);
-        facts.add("state " + Step.word(state));
+        facts.add("state " + HostStep.word(state));
         facts.addAll(claims);
         return new Facts(facts);
     }

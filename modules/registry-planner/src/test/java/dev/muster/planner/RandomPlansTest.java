@@ -159,7 +159,7 @@ final class RandomPlansTest {
         return site.installed().stream()
                 .flatMap(host -> Peers.parse(host.peers).members().stream())
                 .filter(member -> site.clusters.get(0).contains(member.node()))
-                .map(Member::name)
+                .map(PeerEntry::name)
                 .distinct()
                 .toList();
     }

@@ -50,12 +50,12 @@ final class ScriptFormatTest {
         assertThat(new Host("alpha", input.about(Topic.SURVEY).getOrDefault("ops@alpha", Facts.NONE))
                         .peers()
                         .members())
-                .containsExactly(new Member("n1", "alpha:7440", ""));
+                .containsExactly(new PeerEntry("n1", "alpha:7440", ""));
     }
 
     @Test
     void textOfAHostCannotBecomeAStep() {
-        assertThat(new Step(Action.SAY, List.of(), List.of("a\nstop\talpha")).line())
+        assertThat(new HostStep(StepKind.SAY, List.of(), List.of("a\nstop\talpha")).line())
                 .isEqualTo("step_say\t-\ta\013stop alpha");
     }
 
@@ -68,6 +68,6 @@ final class ScriptFormatTest {
                         .results()
                         .map(function -> function.group(1)))
                 .containsExactlyInAnyOrderElementsOf(
-                        Stream.of(Action.values()).map(Step::word).toList());
+                        Stream.of(StepKind.values()).map(HostStep::word).toList());
     }
 }

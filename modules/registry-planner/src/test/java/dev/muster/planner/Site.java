@@ -104,7 +104,7 @@ final class Site {
 
     /** Returns the messages of a command that is refused before it has changed anything. */
     String refuses(String command) {
-        Result result = ends(Plan.REFUSED, command);
+        Result result = ends(PlanBuilder.REFUSED, command);
         assertThat(result.steps()).isEqualTo(result.steps("say", "fail"));
         assertThat(result.text()).endsWith("nothing was started or stopped\n");
         return result.text();
@@ -220,7 +220,7 @@ final class Site {
             request.hosts()
                     .forEach(host -> answer(Topic.SURVEY, host, host(host).survey(machines.values())));
             try {
-                List<Step> steps;
+                List<HostStep> steps;
                 do {
                     steps = Planner.plan(new Input(request, folder, answers));
                     steps.forEach(this::carryOut);
@@ -236,13 +236,13 @@ final class Site {
             answers.computeIfAbsent(topic, first -> new HashMap<>()).put(host, facts);
         }
 
-        private void carryOut(Step step) {
+        private void carryOut(HostStep step) {
             meanwhile.run();
             List<String> words = step.arguments();
             List<Machine> hosts = step.hosts().stream().map(Site.this::host).toList();
-            done.add(Step.word(step.action()) + " "
+            done.add(HostStep.word(step.action()) + " "
                     + (String.join(",", step.hosts()) + " " + String.join(" ", words)).strip());
-            if (step.action() != Action.ASK_LOST && hosts.stream().anyMatch(host -> !host.error.isEmpty())) {
+            if (step.action() != StepKind.ASK_LOST && hosts.stream().anyMatch(host -> !host.error.isEmpty())) {
                 throw new AssertionError("a step for a host that does not answer: " + step);
             }
             switch (step.action()) {
@@ -390,7 +390,7 @@ final class Site {
         private void await(List<Machine> hosts) {
             settle();
             if (!hosts.stream().allMatch(host -> serves(host) && hasPlannedMembers(host))) {
-                throw new Exit(Plan.INCOMPLETE);
+                throw new Exit(PlanBuilder.INCOMPLETE);
             }
         }
 
@@ -401,14 +401,14 @@ final class Site {
                     .filter(host -> serves(host) && hasPlannedMembers(host))
                     .count();
             if (!confirmsMajority || healthy < Math.min(peers.size() / 2 + 1, peers.size() - 1)) {
-                throw new Exit(Plan.INCOMPLETE);
+                throw new Exit(PlanBuilder.INCOMPLETE);
             }
         }
 
         private void changeMembers(Machine via, List<String> words) {
             settle();
             if (!hasMajority(via.data)) {
-                throw new Exit(Plan.INCOMPLETE);
+                throw new Exit(PlanBuilder.INCOMPLETE);
             }
             Set<String> next = new TreeSet<>(clusters.get(via.data - 1));
             if (!words.get(0).equals("add")) {
@@ -421,7 +421,7 @@ final class Site {
                     .filter(host -> host.state == Host.State.LISTENING && next.contains(host.node))
                     .count();
             if (running <= next.size() / 2) {
-                throw new Exit(Plan.INCOMPLETE);
+                throw new Exit(PlanBuilder.INCOMPLETE);
             }
             clusters.set(via.data - 1, next);
         }

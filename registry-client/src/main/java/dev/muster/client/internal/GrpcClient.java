@@ -58,7 +58,7 @@ import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.registration.Claim;
 import dev.muster.client.internal.registration.GrpcRegistrations;
 import dev.muster.client.internal.session.PendingWrite;
-import dev.muster.client.internal.session.Session;
+import dev.muster.client.internal.session.ClientSession;
 import dev.muster.client.internal.view.DiskCache;
 import dev.muster.client.internal.view.LiveView;
 import dev.muster.client.internal.view.WatchStream;
@@ -97,7 +97,7 @@ import org.slf4j.LoggerFactory;
  * closes them in reverse order. Thread-safe.
  *
  * <ul>
- *   <li>A write goes through {@link Session} to the leader.
+ *   <li>A write goes through {@link ClientSession} to the leader.
  *   <li>A {@code MaintainedRegistration} writes the same way.
  *   <li>A linearizable lookup shares the stream of the session while it is open. Any other read goes through
  *       {@link UnaryCalls} to any node.
@@ -124,7 +124,7 @@ public final class GrpcClient implements MusterClient {
     private final NodePool nodePool;
     private final ConnectionMonitor monitor;
     private final HomeCluster home;
-    private final Session session;
+    private final ClientSession session;
     private final Discovery discovery;
     private final WatchStream watchStream;
     private final UnaryCalls calls;
@@ -165,7 +165,7 @@ public final class GrpcClient implements MusterClient {
         reads = new GrpcReads(options, loop, blocking, calls);
         monitor = new ConnectionMonitor(loop);
         home = new HomeCluster(loop, nodePool, new ClusterSurvey(loop, calls), monitor::hasStreams);
-        session = new Session(
+        session = new ClientSession(
                 loop,
                 nodePool,
                 home,

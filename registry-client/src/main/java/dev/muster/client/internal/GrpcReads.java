@@ -96,16 +96,16 @@ final class GrpcReads {
     }
 
     Stream<ServiceSummary> services(String namespace, Consistency consistency) {
-        return ServicePages.stream(
-                token -> page(MessageMapper.listServices(namespace, consistency, ServicePages.PAGE_SIZE, token)));
+        return PagedServices.stream(
+                token -> page(MessageMapper.listServices(namespace, consistency, PagedServices.PAGE_SIZE, token)));
     }
 
     /** Returns the services of a past moment. All pages are from the same revision. */
     Stream<ServiceSummary> services(String namespace, Consistency consistency, Moment moment) {
         ListServicesRequest.Builder next =
-                MessageMapper.listServices(namespace, consistency, ServicePages.PAGE_SIZE, "").toBuilder()
+                MessageMapper.listServices(namespace, consistency, PagedServices.PAGE_SIZE, "").toBuilder()
                         .setAt(MessageMapper.moment(moment));
-        return ServicePages.stream(token -> {
+        return PagedServices.stream(token -> {
             ListServicesResponse page = page(next.setPageToken(token).build());
             if (!page.getNextPageToken().isEmpty()) {
                 next.setAt(MessageMapper.moment(Moment.of(page.getHeader().getRevision())));

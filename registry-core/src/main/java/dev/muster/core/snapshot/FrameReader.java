@@ -23,13 +23,13 @@ final class FrameReader {
      * it keeps.
      */
     interface Sink {
-        void accept(Section section, ByteString record) throws IOException;
+        void accept(SnapshotSection section, ByteString record) throws IOException;
     }
 
     private final InputStream in;
     private final Sink sink;
     private final CRC32C total = new CRC32C();
-    private Section section = Section.HEADER;
+    private SnapshotSection section = SnapshotSection.HEADER;
     private String sectionName = "start";
     private long frameOffset;
     private long offset;
@@ -44,7 +44,7 @@ final class FrameReader {
     /** Reads all frames. The stream must end after the last one. */
     void readAll() throws IOException {
         readStart();
-        while (section != Section.END) {
+        while (section != SnapshotSection.END) {
             readFrame();
         }
         if (in.read() != -1) {
@@ -95,8 +95,8 @@ final class FrameReader {
         if (expectedChecksum != checksum(header.array(), length)) {
             throw corrupt("wrong checksum; its bytes are damaged");
         }
-        Section known = Section.of(number);
-        if (known == Section.END) {
+        SnapshotSection known = SnapshotSection.of(number);
+        if (known == SnapshotSection.END) {
             readEnd(length);
         } else if (known != null) {
             readRecords(known, records, length);
@@ -112,10 +112,10 @@ final class FrameReader {
         if (length != FrameFormat.END_BYTES || end.getLong() != frameOffset || end.getInt() != (int) total.getValue()) {
             throw corrupt("the trailer does not fit what came before; sections are missing or of another snapshot");
         }
-        section = Section.END;
+        section = SnapshotSection.END;
     }
 
-    private void readRecords(Section next, int records, int length) throws IOException {
+    private void readRecords(SnapshotSection next, int records, int length) throws IOException {
         if (next.compareTo(section) < 0) {
             throw corrupt("stands after " + section + " (expected: before)");
         }
@@ -166,7 +166,7 @@ final class FrameReader {
     }
 
     private static String name(int number) {
-        @Nullable Section known = Section.of(number);
+        @Nullable SnapshotSection known = SnapshotSection.of(number);
         return known == null ? String.valueOf(number) : known.name();
     }
 }

@@ -24,7 +24,7 @@ final class FrameWriter {
     private final CodedOutputStream encoder = CodedOutputStream.newInstance(payload);
 
     private long offset;
-    private Section section = Section.HEADER;
+    private SnapshotSection section = SnapshotSection.HEADER;
     private int count;
 
     FrameWriter(OutputStream out) throws IOException {
@@ -37,20 +37,20 @@ final class FrameWriter {
     }
 
     /** Appends a record. All records of a section are written consecutively. */
-    void write(Section section, MessageLite record) throws IOException {
+    void write(SnapshotSection section, MessageLite record) throws IOException {
         startRecord(section);
         encoder.writeMessageNoTag(record);
         encoder.flush();
     }
 
     /** Appends an encoded record. */
-    void write(Section section, ByteString record) throws IOException {
+    void write(SnapshotSection section, ByteString record) throws IOException {
         startRecord(section);
         encoder.writeBytesNoTag(record);
         encoder.flush();
     }
 
-    void write(Section section, InstanceRecord instance) throws IOException {
+    void write(SnapshotSection section, InstanceRecord instance) throws IOException {
         startRecord(section);
         instance.writeDelimitedTo(encoder);
         encoder.flush();
@@ -63,13 +63,13 @@ final class FrameWriter {
                 .putLong(offset)
                 .putInt((int) total.getValue())
                 .array();
-        section = Section.END;
+        section = SnapshotSection.END;
         payload.writeBytes(trailer);
         writeFrame();
         out.flush();
     }
 
-    private void startRecord(Section next) throws IOException {
+    private void startRecord(SnapshotSection next) throws IOException {
         if (next != section || payload.size() >= FrameFormat.TARGET_PAYLOAD_BYTES) {
             writeFrame();
             section = next;

@@ -18,7 +18,7 @@ import java.io.OutputStream;
  * <pre>
  *   8  magic "MUSTRSNP"
  *   4  format version, 1
- *      frames, in the order of {@link Section}; a section has as many frames as it needs:
+ *      frames, in the order of {@link SnapshotSection}; a section has as many frames as it needs:
  *        2  section
  *        2  flags; bit 0: a reader that does not know the section rejects the snapshot instead of skipping it
  *        4  number of records

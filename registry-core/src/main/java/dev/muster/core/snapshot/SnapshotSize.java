@@ -21,7 +21,7 @@ public final class SnapshotSize {
         DataInputStream in = new DataInputStream(snapshot);
         in.skipNBytes(FrameFormat.MAGIC.length + Integer.BYTES);
         long bytes = 0;
-        while (in.readUnsignedShort() != Section.END.number()) {
+        while (in.readUnsignedShort() != SnapshotSection.END.number()) {
             in.skipNBytes(Short.BYTES);
             long records = Integer.toUnsignedLong(in.readInt());
             long payload = Integer.toUnsignedLong(in.readInt());

@@ -81,7 +81,7 @@ final class StateReader implements FrameReader.Sink {
     }
 
     @Override
-    public void accept(Section section, ByteString record) throws IOException {
+    public void accept(SnapshotSection section, ByteString record) throws IOException {
         switch (section) {
             case HEADER -> add(SnapshotHeader.parseFrom(record));
             case STATE -> add(StateRecord.parseFrom(record));
@@ -106,8 +106,8 @@ final class StateReader implements FrameReader.Sink {
 
     /** Builds the snapshot after the last record. */
     Snapshot finish() {
-        SnapshotHeader header = require(this.header, Section.HEADER);
-        StateRecord stateRecord = require(this.stateRecord, Section.STATE);
+        SnapshotHeader header = require(this.header, SnapshotSection.HEADER);
+        StateRecord stateRecord = require(this.stateRecord, SnapshotSection.STATE);
         RegistryState state = RegistryState.empty().toBuilder()
                 .identity(
                         header.getClusterId(), header.getEpochId(), header.getEpochOrdinal(), stateRecord.getSettings())
@@ -291,7 +291,7 @@ final class StateReader implements FrameReader.Sink {
         events.add(event == null ? EventRecord.parse(record) : event);
     }
 
-    private static <T> T require(@Nullable T record, Section section) {
+    private static <T> T require(@Nullable T record, SnapshotSection section) {
         if (record == null) {
             throw new IllegalStateException("no " + section);
         }

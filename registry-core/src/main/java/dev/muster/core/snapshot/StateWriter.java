@@ -51,33 +51,33 @@ final class StateWriter {
     }
 
     void writeAll(Position position) throws IOException {
-        out.write(Section.HEADER, header(position));
-        out.write(Section.STATE, stateRecord());
+        out.write(SnapshotSection.HEADER, header(position));
+        out.write(SnapshotSection.STATE, stateRecord());
         for (Session session : state.sessions().all()) {
             write(session);
         }
         for (Lease lease : state.leases().all()) {
-            out.write(Section.LEASES, record(lease));
+            out.write(SnapshotSection.LEASES, record(lease));
         }
         for (EndedLease lease : state.leases().ended()) {
-            out.write(Section.LEASES, record(lease));
+            out.write(SnapshotSection.LEASES, record(lease));
         }
         writeCatalog();
         for (EventRecord event : state.events().from(state.events().firstSequence())) {
-            out.write(Section.EVENTS, event.encoded());
+            out.write(SnapshotSection.EVENTS, event.encoded());
         }
         writeKeyspaces();
         for (OpenPair pair : state.pairs().all()) {
-            out.write(Section.PAIRS, record(pair));
+            out.write(SnapshotSection.PAIRS, record(pair));
         }
         for (AccessRole role : state.access().roles()) {
-            out.write(Section.ROLES, role);
+            out.write(SnapshotSection.ROLES, role);
         }
         for (Principal principal : state.access().principals()) {
-            out.write(Section.PRINCIPALS, principal);
+            out.write(SnapshotSection.PRINCIPALS, principal);
         }
         for (KeyedResult result : state.results().all()) {
-            out.write(Section.RESULTS, record(result));
+            out.write(SnapshotSection.RESULTS, record(result));
         }
         writeLocks();
         out.end();
@@ -85,11 +85,11 @@ final class StateWriter {
 
     private void writeLocks() throws IOException {
         for (LockHold hold : state.locks().all()) {
-            out.write(Section.LOCKS, record(hold));
+            out.write(SnapshotSection.LOCKS, record(hold));
         }
         for (EventBudget.Bucket bucket : state.locks().budget().buckets()) {
             out.write(
-                    Section.LOCK_BUDGET,
+                    SnapshotSection.LOCK_BUDGET,
                     LockBudgetRecord.newBuilder()
                             .setBucket(bucket.number())
                             .setFullAtMillis(bucket.fullAtMillis())
@@ -100,35 +100,35 @@ final class StateWriter {
     private void writeCatalog() throws IOException {
         for (ServiceEntry service : state.catalog().services()) {
             for (InstanceRecord instance : service.unordered()) {
-                out.write(Section.INSTANCES, instance);
+                out.write(SnapshotSection.INSTANCES, instance);
             }
         }
         for (ServiceEntry service : state.catalog().services()) {
             for (Tombstone tombstone : service.removedSince(0)) {
-                out.write(Section.TOMBSTONES, record(service, tombstone));
+                out.write(SnapshotSection.TOMBSTONES, record(service, tombstone));
             }
         }
         for (ServiceEntry service : state.catalog().services()) {
-            out.write(Section.SERVICES, record(service));
+            out.write(SnapshotSection.SERVICES, record(service));
         }
         for (ServiceEntry service : state.catalog().services()) {
             ExpiryBudget budget = service.budget();
             if (budget != null) {
-                out.write(Section.BUDGETS, record(service, budget));
+                out.write(SnapshotSection.BUDGETS, record(service, budget));
             }
         }
     }
 
     private void writeKeyspaces() throws IOException {
         for (Keyspace keyspace : state.keyspaces().all()) {
-            out.write(Section.KEYSPACES, record(keyspace));
+            out.write(SnapshotSection.KEYSPACES, record(keyspace));
         }
         for (Keyspace keyspace : state.keyspaces().all()) {
             for (KeyRange range : keyspace.held()) {
-                out.write(Section.KEY_RANGES, record(keyspace, range));
+                out.write(SnapshotSection.KEY_RANGES, record(keyspace, range));
             }
             for (KeyRange range : keyspace.settled()) {
-                out.write(Section.KEY_RANGES, record(keyspace, range));
+                out.write(SnapshotSection.KEY_RANGES, record(keyspace, range));
             }
         }
     }
@@ -143,7 +143,7 @@ final class StateWriter {
                 .setAckBelow(session.ackBelow());
         for (StoredOutcome outcome : session.outcomes()) {
             if (record.getOutcomesCount() == OUTCOMES_PER_RECORD) {
-                out.write(Section.SESSIONS, record.build());
+                out.write(SnapshotSection.SESSIONS, record.build());
                 record.clear().setId(session.id());
             }
             record.addOutcomes(OutcomeRecord.newBuilder()
@@ -151,7 +151,7 @@ final class StateWriter {
                     .setDigest(outcome.digest())
                     .setResult(outcome.result()));
         }
-        out.write(Section.SESSIONS, record.build());
+        out.write(SnapshotSection.SESSIONS, record.build());
     }
 
     private SnapshotHeader header(Position position) {

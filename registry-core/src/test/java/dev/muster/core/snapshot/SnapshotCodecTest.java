@@ -418,7 +418,7 @@ final class SnapshotCodecTest {
                 .putLong(out.size())
                 .putInt((int) total.getValue())
                 .array();
-        out.writeBytes(frame(Section.END.number(), FrameFormat.REQUIRED, 0, end));
+        out.writeBytes(frame(SnapshotSection.END.number(), FrameFormat.REQUIRED, 0, end));
         return out.toByteArray();
     }
 

@@ -2,7 +2,7 @@
 package dev.muster.server.config;
 
 import dev.muster.config.HostPort;
-import dev.muster.config.node.Member;
+import dev.muster.config.node.ConfiguredMember;
 import dev.muster.config.node.Ports;
 import dev.muster.config.node.Preset;
 import dev.muster.config.node.TlsEngine;
@@ -43,7 +43,7 @@ public record ServerConfig(
         HostPort listen,
         String advertise,
         String cluster,
-        List<Member> peers,
+        List<ConfiguredMember> peers,
         List<HostPort> standby,
         boolean insecure,
         Tls tls,
@@ -66,7 +66,7 @@ public record ServerConfig(
     }
 
     /** The entry of this node in {@code peers}. */
-    public Member self() {
+    public ConfiguredMember self() {
         return peers.stream()
                 .filter(peer -> peer.name().equals(node))
                 .findFirst()

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 /**
  * Answers requests about the fleet from one state, and from the events up to exactly that state.
  *
- * <p>It does not listen to the replica. The first request reads a day of events into a {@link Journal}, and later ones read only what
+ * <p>It does not listen to the replica. The first request reads a day of events into a {@link FleetHistory}, and later ones read only what
  * is new. When nobody has asked for a while, it forgets everything. So writes and idle nodes pay nothing, and nothing has to be
  * recovered after a restart.
  *
@@ -42,7 +42,7 @@ public final class Fleet {
     /** The requests for the next round. */
     private final List<CompletableFuture<Round>> waiting = new ArrayList<>();
 
-    private Journal journal = new Journal();
+    private FleetHistory journal = new FleetHistory();
 
     /** Between rounds it holds instances that may be long gone, so the garbage collector may take it. */
     private SoftReference<Inventory> inventory = new SoftReference<>(new Inventory());
@@ -66,13 +66,13 @@ public final class Fleet {
      * @param identity the principal of the caller
      * @param ageMillis the age of the present state, or -1; 0 for a linearizable read
      */
-    public <R> CompletableFuture<R> read(String identity, long ageMillis, Function<FleetView, R> answer) {
+    public <R> CompletableFuture<R> read(String identity, long ageMillis, Function<VisibleFleet, R> answer) {
         if (!openRequests.tryAcquire()) {
             throw unavailable("this node already works on " + MAX_OPEN_REQUESTS + " requests about the fleet");
         }
         CompletableFuture<Round> turn = new CompletableFuture<>();
         CompletableFuture<R> result = turn.thenApply(round -> answer.apply(
-                new FleetView(round.state(), round.state().header(ageMillis), identity, round.inventory(), journal)));
+                new VisibleFleet(round.state(), round.state().header(ageMillis), identity, round.inventory(), journal)));
         var unused = result.whenComplete((value, failure) -> openRequests.release());
         loop.execute(() -> {
             waiting.add(turn);
@@ -97,7 +97,7 @@ public final class Fleet {
             if (failure == null) {
                 round.forEach(turn -> turn.complete(new Round(state, decoded)));
             } else {
-                journal = new Journal();
+                journal = new FleetHistory();
                 round.forEach(turn -> turn.completeExceptionally(failure));
             }
             isReading = false;
@@ -119,9 +119,9 @@ public final class Fleet {
     }
 
     private CompletableFuture<Long> startOver(RegistryState state) {
-        journal = new Journal();
+        journal = new FleetHistory();
         epochId = state.epochId();
-        return history.localBefore(state.clockMillis() - Journal.DAY_MILLIS)
+        return history.localBefore(state.clockMillis() - FleetHistory.DAY_MILLIS)
                 .thenApply(first -> Math.min(first, state.events().firstSequence()));
     }
 
@@ -168,7 +168,7 @@ public final class Fleet {
         if (hasTimer) {
             loop.schedule(KEEP, this::forgetIfUnused);
         } else {
-            journal = new Journal();
+            journal = new FleetHistory();
             inventory.clear();
         }
     }

@@ -14,9 +14,9 @@ import java.util.function.Predicate;
 public final class FleetSummary {
     private FleetSummary() {}
 
-    public static SummarizeFleetResponse answer(FleetView view, SummarizeFleetRequest request) {
+    public static SummarizeFleetResponse answer(VisibleFleet view, SummarizeFleetRequest request) {
         List<Tally<ServiceName>> all = view.services(name -> true);
-        Predicate<ServiceName> scope = FleetView.scope(request.getNamespace(), "");
+        Predicate<ServiceName> scope = VisibleFleet.scope(request.getNamespace(), "");
         List<Tally<ServiceName>> services =
                 all.stream().filter(service -> scope.test(service.name())).toList();
         List<Inventory.Item> items = new ArrayList<>();

@@ -5,7 +5,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Sets;
 import dev.muster.core.name.ServiceName;
-import dev.muster.server.history.HostNames;
+import dev.muster.server.history.HostMatching;
 import dev.muster.v1.FleetHost;
 import dev.muster.v1.ListHostsRequest;
 import dev.muster.v1.ListHostsResponse;
@@ -18,11 +18,11 @@ import java.util.Set;
 public final class HostList {
     private HostList() {}
 
-    public static ListHostsResponse answer(FleetView view, ListHostsRequest request) {
+    public static ListHostsResponse answer(VisibleFleet view, ListHostsRequest request) {
         String text = ServiceName.lowerCase(request.getContains());
-        List<Tally<String>> matching = hosts(view, view.services(FleetView.scope(request.getNamespace(), ""))).stream()
+        List<Tally<String>> matching = hosts(view, view.services(VisibleFleet.scope(request.getNamespace(), ""))).stream()
                 .filter(host -> host.name().contains(text))
-                .filter(host -> request.getHost().isEmpty() || HostNames.same(request.getHost(), host.name()))
+                .filter(host -> request.getHost().isEmpty() || HostMatching.same(request.getHost(), host.name()))
                 .toList();
         Page<FleetHost> page = Page.of(
                 Tally.select(matching, request.getConditionsList()),
@@ -41,7 +41,7 @@ public final class HostList {
     }
 
     /** Returns the hosts of these services. */
-    static List<Tally<String>> hosts(FleetView view, List<Tally<ServiceName>> services) {
+    static List<Tally<String>> hosts(VisibleFleet view, List<Tally<ServiceName>> services) {
         ListMultimap<String, Inventory.Item> items = ArrayListMultimap.create();
         ListMultimap<String, Loss> losses = ArrayListMultimap.create();
         for (Tally<ServiceName> service : services) {
@@ -53,7 +53,7 @@ public final class HostList {
                 .toList();
     }
 
-    private static FleetHost describe(FleetView view, Tally<String> host) {
+    private static FleetHost describe(VisibleFleet view, Tally<String> host) {
         Set<ServiceName> services = new HashSet<>();
         host.items().forEach(item -> services.add(item.instance().key().service()));
         host.losses().forEach(loss -> services.add(loss.name().service()));

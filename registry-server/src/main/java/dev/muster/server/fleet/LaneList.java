@@ -20,7 +20,7 @@ public final class LaneList {
 
     private LaneList() {}
 
-    public static ListLanesResponse answer(FleetView view, ListLanesRequest request) {
+    public static ListLanesResponse answer(VisibleFleet view, ListLanesRequest request) {
         view.checkPermission(request);
         ServiceName service = ServiceName.of(request.getNamespace(), request.getService());
         Timeline timeline = view.journal().timeline();
@@ -62,7 +62,7 @@ public final class LaneList {
     }
 
     /** Returns what is known of each instance, by id. */
-    private static Map<String, Course> courses(FleetView view, Tally<ServiceName> present, long from) {
+    private static Map<String, Course> courses(VisibleFleet view, Tally<ServiceName> present, long from) {
         Map<String, Course> courses = new HashMap<>();
         Function<String, Course> of = id -> courses.computeIfAbsent(id, first -> new Course());
         present.items().forEach(item -> of.apply(item.instance().id()).item = item);
@@ -82,7 +82,7 @@ public final class LaneList {
         private @Nullable Loss loss;
 
         /** Returns nothing if the lane is empty. */
-        Optional<LaneDrawing> draw(FleetView view, long from, long to) {
+        Optional<LaneDrawing> draw(VisibleFleet view, long from, long to) {
             LaneDrawing lane = new LaneDrawing(view, item, loss, to);
             return lane.draw(newestFirst, from) ? Optional.of(lane) : Optional.empty();
         }

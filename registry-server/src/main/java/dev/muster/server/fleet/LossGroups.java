@@ -16,9 +16,9 @@ final class LossGroups {
     private LossGroups() {}
 
     /** Returns the losses of each group, the oldest one first. */
-    static Map<String, List<Loss>> of(FleetView view, String namespace) {
+    static Map<String, List<Loss>> of(VisibleFleet view, String namespace) {
         List<Loss> losses =
-                view.losses(FleetView.scope(namespace, "")).filter(Loss::counts).toList();
+                view.losses(VisibleFleet.scope(namespace, "")).filter(Loss::counts).toList();
         Multiset<String> hosts = HashMultiset.create();
         losses.forEach(loss -> hosts.add(loss.profile().host()));
         return losses.stream().collect(Collectors.groupingBy(loss -> {
@@ -29,7 +29,7 @@ final class LossGroups {
         }));
     }
 
-    static Page<LossGroup> worst(FleetView view, String namespace) {
+    static Page<LossGroup> worst(VisibleFleet view, String namespace) {
         List<LossGroup> groups = new ArrayList<>();
         of(view, namespace).forEach((name, losses) -> groups.add(describe(view, name, losses)));
         return Page.of(groups, LossGroups::place, "", Limits.DEFAULT_PAGE_SIZE, group -> group);
@@ -39,7 +39,7 @@ final class LossGroups {
         return new Place(-((long) group.getServicesDown() << Integer.SIZE) - group.getLost(), group.getGroup());
     }
 
-    private static LossGroup describe(FleetView view, String name, List<Loss> losses) {
+    private static LossGroup describe(VisibleFleet view, String name, List<Loss> losses) {
         Loss newest = losses.get(losses.size() - 1);
         List<ServiceName> services =
                 losses.stream().map(loss -> loss.name().service()).distinct().toList();

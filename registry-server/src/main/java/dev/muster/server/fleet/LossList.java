@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 public final class LossList {
     private LossList() {}
 
-    public static ListLossesResponse answer(FleetView view, ListLossesRequest request) {
-        Predicate<ServiceName> scope = FleetView.scope(request.getNamespace(), request.getService());
+    public static ListLossesResponse answer(VisibleFleet view, ListLossesRequest request) {
+        Predicate<ServiceName> scope = VisibleFleet.scope(request.getNamespace(), request.getService());
         Stream<Loss> inScope = request.getGroup().isEmpty()
                 ? view.losses(scope)
                 : LossGroups.of(view, request.getNamespace()).getOrDefault(request.getGroup(), List.of()).stream()
@@ -39,7 +39,7 @@ public final class LossList {
                 .build();
     }
 
-    private static LostInstance describe(FleetView view, Loss loss) {
+    private static LostInstance describe(VisibleFleet view, Loss loss) {
         return LostInstance.newBuilder()
                 .setKey(loss.name().toProto())
                 .setTimeMillis(loss.timeMillis())

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The losses that follow from a series of events. The report of a keeper can arrive while its instance is registered; {@link FleetView}
+ * The losses that follow from a series of events. The report of a keeper can arrive while its instance is registered; {@link VisibleFleet}
  * leaves these out. Not thread-safe.
  */
 final class Losses {

@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 public final class ServiceList {
     private ServiceList() {}
 
-    public static ListFleetServicesResponse answer(FleetView view, ListFleetServicesRequest request) {
+    public static ListFleetServicesResponse answer(VisibleFleet view, ListFleetServicesRequest request) {
         String text = ServiceName.lowerCase(request.getContains());
-        Predicate<ServiceName> scope = FleetView.scope(request.getNamespace(), request.getService())
+        Predicate<ServiceName> scope = VisibleFleet.scope(request.getNamespace(), request.getService())
                 .and(name -> text.isEmpty() || name.toString().contains(text));
         List<Tally<ServiceName>> matching = view.services(scope).stream()
                 .filter(service -> !request.getChecked() || service.counts().getChecks() > 0)
@@ -38,7 +38,7 @@ public final class ServiceList {
                 .build();
     }
 
-    private static FleetService describe(FleetView view, Tally<ServiceName> service, List<Integer> stripSeconds) {
+    private static FleetService describe(VisibleFleet view, Tally<ServiceName> service, List<Integer> stripSeconds) {
         List<Profile> profiles =
                 service.items().stream().map(Inventory.Item::profile).toList();
         Page<NameCount> versions = NameCounts.mostFrequent(profiles.stream().map(Profile::version));

@@ -22,7 +22,7 @@ final class StripDrawing {
     private final int[] lost = new int[STEPS];
 
     /** Steps begin at multiples of their length, so that they do not change from one request to the next. */
-    private StripDrawing(Journal journal, int seconds, long to) {
+    private StripDrawing(FleetHistory journal, int seconds, long to) {
         stepMillis = seconds * 1_000 / STEPS;
         until = (to / stepMillis + 1) * stepMillis;
         from = until - (long) STEPS * stepMillis;
@@ -32,7 +32,7 @@ final class StripDrawing {
     }
 
     /** The last step contains the time {@code to}. */
-    static Strip of(Journal journal, Tally<ServiceName> service, int seconds, long to) {
+    static Strip of(FleetHistory journal, Tally<ServiceName> service, int seconds, long to) {
         return new StripDrawing(journal, seconds, to)
                 .draw(service.counts(), journal.timeline().newestFirst(service.name()), journal.nowMillis());
     }

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 
 /** The instances and losses of a service or a host, counted. Immutable. */
 record Tally<N>(N name, List<Inventory.Item> items, List<Loss> losses, InstanceCounts counts) {
-    static <N> Tally<N> of(FleetView view, N name, List<Inventory.Item> items, List<Loss> losses) {
+    static <N> Tally<N> of(VisibleFleet view, N name, List<Inventory.Item> items, List<Loss> losses) {
         return new Tally<>(name, items, losses, count(view, items, losses));
     }
 
-    static InstanceCounts count(FleetView view, List<Inventory.Item> items, List<Loss> losses) {
+    static InstanceCounts count(VisibleFleet view, List<Inventory.Item> items, List<Loss> losses) {
         InstanceCounts.Builder counts =
                 InstanceCounts.newBuilder().setInstances(items.size()).setLost(losses.size());
         for (Inventory.Item item : items) {

@@ -57,7 +57,7 @@ final class EventFilter {
     private boolean matchesHost(Event event) {
         return filter.getHost().isEmpty()
                 || event.getPast().getInstance().getEndpointsList().stream()
-                        .anyMatch(endpoint -> HostNames.same(endpoint.getHost(), filter.getHost()));
+                        .anyMatch(endpoint -> HostMatching.same(endpoint.getHost(), filter.getHost()));
     }
 
     private boolean matchesKey(Event event) {

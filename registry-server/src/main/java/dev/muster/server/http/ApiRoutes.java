@@ -287,7 +287,7 @@ final class ApiRoutes {
     private void events(Exchange exchange, Map<String, String> variables) {
         Parameters parameters = Parameters.of(exchange, variables);
         if (ServerSentEvents.requestedBy(exchange)) {
-            EventStream.start(calls, exchange, parameters);
+            EventLogStream.start(calls, exchange, parameters);
         } else {
             calls.unary(
                     EventsGrpc.getListMethod(),

@@ -27,14 +27,14 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(3);
 
     private final LeaderLocator leader;
-    private final Connector connector;
+    private final NodeConnector connector;
     private final Map<String, ChannelPool> forwarding = new ConcurrentHashMap<>();
     /** Apart from the others, because a barrier may go on waiting for a leader when forwarded calls are given up. */
     private final Map<String, ChannelPool> barriers = new ConcurrentHashMap<>();
     /** The address to which each running request for a barrier was sent. */
     private final Map<Context.CancellableContext, String> confirming = new ConcurrentHashMap<>();
 
-    public LeaderLink(LeaderLocator leader, Connector connector) {
+    public LeaderLink(LeaderLocator leader, NodeConnector connector) {
         this.leader = leader;
         this.connector = connector;
     }

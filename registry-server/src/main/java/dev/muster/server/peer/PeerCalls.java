@@ -46,7 +46,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
     private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Connector connector;
+    private final NodeConnector connector;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
     /** {@code tls} protects the connections. */
@@ -55,7 +55,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
     }
 
     /** Makes the calls on channels of the connector. */
-    public PeerCalls(Connector connector) {
+    public PeerCalls(NodeConnector connector) {
         this.connector = connector;
     }
 

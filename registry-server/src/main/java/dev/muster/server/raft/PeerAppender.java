@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
-import dev.muster.server.raft.transport.Kind;
+import dev.muster.server.raft.transport.FrameKind;
 import dev.muster.server.raft.transport.PeerLink;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -282,7 +282,7 @@ final class PeerAppender extends LogAppenderBase {
             for (InstallSnapshotRequestProto chunk :
                     newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
                 getFollower().updateLastRpcSendTime(false);
-                var reply = entryLink.call(Kind.INSTALL_SNAPSHOT, chunk, InstallSnapshotReplyProto.parser());
+                var reply = entryLink.call(FrameKind.INSTALL_SNAPSHOT, chunk, InstallSnapshotReplyProto.parser());
                 getFollower().updateLastRpcResponseTime();
                 switch (reply.getResult()) {
                     case SUCCESS -> {}
@@ -375,7 +375,7 @@ final class PeerAppender extends LogAppenderBase {
                 .newAppendEntriesRequestProto(getFollower(), entries, previous, CallId.getAndIncrement()));
         quorumContact.beginTerm(request.getLeaderTerm());
         getFollower().updateLastRpcSendTime(entries.isEmpty());
-        AppendEntriesReplyProto reply = link.call(Kind.APPEND_ENTRIES, request, AppendEntriesReplyProto.parser());
+        AppendEntriesReplyProto reply = link.call(FrameKind.APPEND_ENTRIES, request, AppendEntriesReplyProto.parser());
         getFollower().updateLastRpcResponseTime();
         getFollower().updateLastRespondedAppendEntriesSendTime(sent);
         getFollower().updateCommitIndex(reply.getFollowerCommit());

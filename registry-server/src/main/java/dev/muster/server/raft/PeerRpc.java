@@ -2,7 +2,7 @@
 package dev.muster.server.raft;
 
 import dev.muster.server.raft.preflight.VoteStore;
-import dev.muster.server.raft.transport.Kind;
+import dev.muster.server.raft.transport.FrameKind;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerServer;
@@ -102,26 +102,26 @@ final class PeerRpc implements RaftServerRpc {
         if (!GroupAdmin.isLogComparison(request)) {
             failoverTimings.onVoteRequested();
         }
-        return call(Kind.REQUEST_VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+        return call(FrameKind.REQUEST_VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
     }
 
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
             throws IOException {
-        return call(Kind.START_ELECTION, request.getServerRequest(), request, StartLeaderElectionReplyProto.parser());
+        return call(FrameKind.START_ELECTION, request.getServerRequest(), request, StartLeaderElectionReplyProto.parser());
     }
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
-        return call(Kind.APPEND_ENTRIES, request.getServerRequest(), request, AppendEntriesReplyProto.parser());
+        return call(FrameKind.APPEND_ENTRIES, request.getServerRequest(), request, AppendEntriesReplyProto.parser());
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-        return call(Kind.INSTALL_SNAPSHOT, request.getServerRequest(), request, InstallSnapshotReplyProto.parser());
+        return call(FrameKind.INSTALL_SNAPSHOT, request.getServerRequest(), request, InstallSnapshotReplyProto.parser());
     }
 
-    private <R extends MessageLite> R call(Kind kind, RaftRpcRequestProto header, MessageLite request, Parser<R> parser)
+    private <R extends MessageLite> R call(FrameKind kind, RaftRpcRequestProto header, MessageLite request, Parser<R> parser)
             throws IOException {
         RaftPeer peer = peers.get(RaftPeerId.valueOf(header.getReplyId()));
         if (peer == null) {
@@ -137,7 +137,7 @@ final class PeerRpc implements RaftServerRpc {
 
     /** An idle connection may have ended since its last use. The requests of this class may arrive twice. */
     private static <R extends MessageLite> R callAgainIfDisconnected(
-            PeerLink link, Kind kind, MessageLite request, Parser<R> parser) throws IOException {
+            PeerLink link, FrameKind kind, MessageLite request, Parser<R> parser) throws IOException {
         try {
             return link.call(kind, request, parser);
         } catch (RefusedException | SocketTimeoutException | ConnectException e) {

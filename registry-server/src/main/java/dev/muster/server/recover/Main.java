@@ -57,7 +57,7 @@ public final class Main {
             out.println(HELP);
             return ExitCode.OK;
         }
-        Arguments parsed = Arguments.parse(arguments);
+        RecoverArguments parsed = RecoverArguments.parse(arguments);
         if (parsed == null) {
             err.println("muster: recover: " + String.join(" ", arguments)
                     + " (expected: FILE --data FOLDER [--up-to-damage]; see 'muster recover --help')");
@@ -85,7 +85,7 @@ public final class Main {
         }
     }
 
-    private static void recover(Arguments arguments, PrintStream out, PrintStream err) throws IOException {
+    private static void recover(RecoverArguments arguments, PrintStream out, PrintStream err) throws IOException {
         Path file = arguments.file();
         try (DataFolder folder = DataFolder.openReadOnly(arguments.data())) {
             Recovery.RecoveredState recovered = Recovery.read(folder);

@@ -6,7 +6,7 @@ import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.xds.DiscoveryService;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.server.metrics.NodeMetrics;
-import dev.muster.server.peer.Connector;
+import dev.muster.server.peer.NodeConnector;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
 import dev.muster.server.replica.PartitionStreamCloser;
@@ -61,7 +61,7 @@ public final class RpcServices {
     private final LocalNode node;
     private final NodeMetrics metrics;
     private final Platform platform;
-    private final Connector connector;
+    private final NodeConnector connector;
     private final MemoryBudget budget;
     private final Unary unary;
     private final HealthReporter healthReporter;
@@ -83,7 +83,7 @@ public final class RpcServices {
     private volatile IntSupplier clusterSize = () -> 0;
 
     /** {@code connector} creates the channels for calls that are forwarded to the leader. */
-    public RpcServices(RpcConfig config, LocalNode node, NodeMetrics metrics, Platform platform, Connector connector) {
+    public RpcServices(RpcConfig config, LocalNode node, NodeMetrics metrics, Platform platform, NodeConnector connector) {
         this.tls = config.tls();
         this.node = node;
         this.metrics = metrics;
@@ -237,7 +237,7 @@ public final class RpcServices {
     }
 
     /** Creates the channels for calls that are forwarded to the leader. */
-    public Connector connector() {
+    public NodeConnector connector() {
         return connector;
     }
 

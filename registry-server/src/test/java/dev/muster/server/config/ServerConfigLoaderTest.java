@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.muster.config.HostPort;
 import dev.muster.config.node.ConfigException;
-import dev.muster.config.node.Member;
+import dev.muster.config.node.ConfiguredMember;
 import dev.muster.config.node.Preset;
 import dev.muster.config.node.Setting;
 import dev.muster.config.node.SettingKey;
@@ -44,9 +44,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ServerConfigLoaderTest {
-    private static final Member N1 = new Member("n1", new HostPort("127.0.0.1", 7440));
-    private static final Member N2 = new Member("n2", new HostPort("127.0.0.1", 7450));
-    private static final Member N3 = new Member("n3", new HostPort("127.0.0.1", 7460));
+    private static final ConfiguredMember N1 = new ConfiguredMember("n1", new HostPort("127.0.0.1", 7440));
+    private static final ConfiguredMember N2 = new ConfiguredMember("n2", new HostPort("127.0.0.1", 7450));
+    private static final ConfiguredMember N3 = new ConfiguredMember("n3", new HostPort("127.0.0.1", 7460));
 
     /** The certificates of n1 and n2. */
     @TempDir
@@ -166,8 +166,8 @@ final class ServerConfigLoaderTest {
                 "10.0.0.2",
                 "blue",
                 List.of(
-                        new Member("n1", new HostPort("10.0.0.1", 7440)),
-                        new Member("n2", new HostPort("10.0.0.2", 7450))),
+                        new ConfiguredMember("n1", new HostPort("10.0.0.1", 7440)),
+                        new ConfiguredMember("n2", new HostPort("10.0.0.2", 7450))),
                 List.of(new HostPort("10.1.0.1", 7440), new HostPort("10.1.0.2", 7440)),
                 true,
                 new ServerConfig.Tls(

@@ -86,7 +86,7 @@ final class DrawingsTest extends FleetFixture {
         assertThat(past.getStrip().getLostList()).endsWith(0, 1, 0, 0);
         assertThat(lanesTo(Long.MAX_VALUE)).isEqualTo(lanes("web"));
         assertThat(lanesTo(1).getTotal()).isZero();
-        assertThat(lanesTo(1).getKnownFromMillis()).isEqualTo(now - Journal.DAY_MILLIS);
+        assertThat(lanesTo(1).getKnownFromMillis()).isEqualTo(now - FleetHistory.DAY_MILLIS);
         assertThat(lanesTo(1).getStrip().getHighestList()).containsOnly(-1);
         assertThatThrownBy(() -> lanesTo(-1)).hasMessageContaining("to_millis");
     }

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node with a clock that the test moves. Its ring is so short that most events come from files. */
 abstract class FleetFixture {
     /** A multiple of all steps. */
-    static final long START = 20_000 * Journal.DAY_MILLIS;
+    static final long START = 20_000 * FleetHistory.DAY_MILLIS;
 
     static final long MINUTE = 60_000;
 
@@ -97,7 +97,7 @@ abstract class FleetFixture {
         return new Fleet(replica::state, history, fleetLoop, () -> now);
     }
 
-    <R> R read(Function<FleetView, R> answer) {
+    <R> R read(Function<VisibleFleet, R> answer) {
         return finish(fleet.read(identity, 0, answer));
     }
 

@@ -58,7 +58,7 @@ final class FleetTest extends FleetFixture {
             expire(leased("h", "web/" + i));
             pass(1);
         }
-        Journal journal = new Journal(2, 2);
+        FleetHistory journal = new FleetHistory(2, 2);
         replica.state().events().from(1).forEach(event -> journal.add(event.toEvent(), now));
         journal.advance(now, now);
 
@@ -67,7 +67,7 @@ final class FleetTest extends FleetFixture {
                 .extracting(Coverage::getComplete, Coverage::getFromMillis, Coverage::getLimit)
                 .containsExactly(false, START, "a node lists only the newest 2 losses, or fewer large ones");
         assertThat(journal.timeline().knownFrom()).isEqualTo(START + MINUTE);
-        journal.advance(START + Journal.DAY_MILLIS, 0);
+        journal.advance(START + FleetHistory.DAY_MILLIS, 0);
         assertThat(journal.coverage().getComplete()).isTrue();
     }
 
@@ -77,7 +77,7 @@ final class FleetTest extends FleetFixture {
             expire(leased(("h".repeat(59) + ".").repeat(4) + "example", "web/" + i));
             pass(1);
         }
-        Journal journal = new Journal(4, 6);
+        FleetHistory journal = new FleetHistory(4, 6);
         replica.state().events().from(1).forEach(event -> journal.add(event.toEvent(), now));
         journal.advance(now, now);
 
@@ -89,7 +89,7 @@ final class FleetTest extends FleetFixture {
     @Test
     void lossAfterAllNodesWereOffForDaysIsNew() {
         long lease = leased("h", "web/1");
-        now += 3 * Journal.DAY_MILLIS;
+        now += 3 * FleetHistory.DAY_MILLIS;
         expire(lease);
         while (replica.state().clockMillis() < now) {
             leased("h");
@@ -101,29 +101,29 @@ final class FleetTest extends FleetFixture {
     @Test
     void wrongClockOfTheNodeHidesNoLoss() {
         expire(leased("h", "web/1"));
-        now += 3 * Journal.DAY_MILLIS;
+        now += 3 * FleetHistory.DAY_MILLIS;
 
         assertThat(summary().getCounts().getLost()).isOne();
     }
 
     @Test
     void eventsAreReadOnlyForRequestsAndForgottenWithoutThem() {
-        Journal journal = read(FleetView::journal);
+        FleetHistory journal = read(VisibleFleet::journal);
         expire(leased("h", "web/1"));
         eventLoop.run();
         fleetLoop.advance(Fleet.KEEP);
         assertThat(journal.losses().all()).isEmpty();
-        assertThat(read(FleetView::journal)).isSameAs(journal);
+        assertThat(read(VisibleFleet::journal)).isSameAs(journal);
 
         fleetLoop.advance(Fleet.KEEP.multipliedBy(2));
 
-        assertThat(read(FleetView::journal)).isNotSameAs(journal);
+        assertThat(read(VisibleFleet::journal)).isNotSameAs(journal);
         assertThat(summary().getCounts().getLost()).isOne();
     }
 
     @Test
     void requestDuringARoundSeesTheWritesBeforeIt() {
-        Function<FleetView, Long> lost = view -> view.losses(name -> true).count();
+        Function<VisibleFleet, Long> lost = view -> view.losses(name -> true).count();
         CompletableFuture<Long> early = fleet.read("", 0, lost);
         fleetLoop.run();
         expire(leased("h", "web/1"));
@@ -134,7 +134,7 @@ final class FleetTest extends FleetFixture {
 
     @Test
     void openRequestsAreBounded() {
-        List<CompletableFuture<Header>> open = Stream.generate(() -> fleet.read("", 0, FleetView::header))
+        List<CompletableFuture<Header>> open = Stream.generate(() -> fleet.read("", 0, VisibleFleet::header))
                 .limit(Fleet.MAX_OPEN_REQUESTS)
                 .toList();
 

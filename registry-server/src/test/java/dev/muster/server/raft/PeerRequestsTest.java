@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.muster.server.raft.preflight.VoteRecord;
 import dev.muster.server.raft.preflight.VoteStore;
 import dev.muster.server.raft.transport.Frame;
-import dev.muster.server.raft.transport.Kind;
+import dev.muster.server.raft.transport.FrameKind;
 import dev.muster.server.storage.DataFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,7 +86,7 @@ final class PeerRequestsTest {
                 server(new CompletableFuture<>(), new ArrayList<>()), new VoteStore(written, copy), readiness, folder);
         Files.writeString(written, "votedFor=n2-00000000000000b2\nterm=3\n");
         assertThat(requests.handle(frame(
-                        Kind.REQUEST_VOTE,
+                        FrameKind.REQUEST_VOTE,
                         RequestVoteRequestProto.newBuilder()
                                 .setServerRequest(TO_SELF)
                                 .build())))
@@ -110,7 +110,7 @@ final class PeerRequestsTest {
                 folder);
         RaftPeerId sender = RaftPeerId.valueOf("n2-b");
         Frame heartbeat = frame(
-                Kind.APPEND_ENTRIES,
+                FrameKind.APPEND_ENTRIES,
                 AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(TO_SELF.toBuilder().setRequestorId(sender.toByteString()))
                         .setLeaderTerm(3)
@@ -133,13 +133,13 @@ final class PeerRequestsTest {
         PeerRequests requests =
                 requests(server(disk, installed), new VoteStore(folder.resolve("none"), folder), readiness, folder);
         CompletableFuture<?> entries = requests.handle(frame(
-                Kind.APPEND_ENTRIES,
+                FrameKind.APPEND_ENTRIES,
                 AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(TO_SELF)
                         .addEntries(LogEntryProto.getDefaultInstance())
                         .build()));
         Frame snapshot = frame(
-                Kind.INSTALL_SNAPSHOT,
+                FrameKind.INSTALL_SNAPSHOT,
                 InstallSnapshotRequestProto.newBuilder()
                         .setServerRequest(TO_SELF)
                         .build());
@@ -177,7 +177,7 @@ final class PeerRequestsTest {
         joining.onEntries = joining::receiveAdmission;
 
         CompletableFuture<?> reply = requests.handle(frame(
-                Kind.APPEND_ENTRIES,
+                FrameKind.APPEND_ENTRIES,
                 AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(TO_SELF)
                         .addEntries(LogEntryProto.getDefaultInstance())
@@ -252,7 +252,7 @@ final class PeerRequestsTest {
 
     private static Frame heartbeat(long term) {
         return frame(
-                Kind.APPEND_ENTRIES,
+                FrameKind.APPEND_ENTRIES,
                 AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(TO_SELF)
                         .setLeaderTerm(term)
@@ -289,7 +289,7 @@ final class PeerRequestsTest {
                 RaftServer.class);
     }
 
-    private static Frame frame(Kind kind, MessageLite message) {
+    private static Frame frame(FrameKind kind, MessageLite message) {
         return new Frame(kind, message.toByteString());
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.node;
 
-import dev.muster.server.peer.Connector;
+import dev.muster.server.peer.NodeConnector;
 import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.Platform;
 import dev.muster.server.task.TaskFailureListener;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  * The clocks, threads and channels of a simulated process. A task that is handed to another thread starts a little later, so the seed
  * also decides which thread wins a race. A task that throws ends the run.
  */
-record HostPlatform(Host host, SimulatedNetwork network) implements Platform, Connector {
+record HostPlatform(Host host, SimulatedNetwork network) implements Platform, NodeConnector {
     private static final long LONGEST_HANDOVER_NANOS = 200_000;
 
     @Override

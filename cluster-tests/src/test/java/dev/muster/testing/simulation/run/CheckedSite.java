@@ -25,9 +25,9 @@ import dev.muster.core.name.ServiceName;
 import dev.muster.sync.checker.Checker;
 import dev.muster.sync.checker.CheckerOptions;
 import dev.muster.sync.probe.AllowList;
-import dev.muster.sync.probe.Outcome;
+import dev.muster.sync.probe.ProbeOutcome;
 import dev.muster.sync.probe.ProbeQueue;
-import dev.muster.sync.probe.Target;
+import dev.muster.sync.probe.ProbeTarget;
 import dev.muster.sync.probe.Transport;
 import dev.muster.testing.simulation.client.SimulatedClients;
 import dev.muster.testing.simulation.kernel.Host;
@@ -179,23 +179,23 @@ final class CheckedSite implements AutoCloseable {
         }
 
         @Override
-        public Runnable start(Target target, InetSocketAddress address, Consumer<Outcome> receiver) {
+        public Runnable start(ProbeTarget target, InetSocketAddress address, Consumer<ProbeOutcome> receiver) {
             probes.add(host.name());
             CheckProblem problem = blind.contains(host.name()) ? CheckProblem.TIMEOUT : problems.get(address.getPort());
             AtomicBoolean hasEnded = new AtomicBoolean();
-            Consumer<Outcome> end = outcome -> {
+            Consumer<ProbeOutcome> end = outcome -> {
                 if (!hasEnded.getAndSet(true)) {
                     receiver.accept(outcome);
                 }
             };
             if (exhausted.contains(host.name())) {
-                end.accept(new Outcome.Unknown("too many open files"));
+                end.accept(new ProbeOutcome.Unknown("too many open files"));
             } else if (!CheckProblem.TIMEOUT.equals(problem)) {
                 var unused = host.schedule(
                         scheduler.between(Duration.ofMillis(1), Duration.ofMillis(400)),
-                        () -> end.accept(problem == null ? Outcome.PASSED : new Outcome.Failed(problem)));
+                        () -> end.accept(problem == null ? ProbeOutcome.PASSED : new ProbeOutcome.Failed(problem)));
             }
-            return () -> end.accept(new Outcome.Failed(CheckProblem.TIMEOUT));
+            return () -> end.accept(new ProbeOutcome.Failed(CheckProblem.TIMEOUT));
         }
     }
 }

@@ -33,7 +33,7 @@ final class DiscoveryStream {
     private final BridgeCaller caller;
     private final ServerCallStreamObserver<DiscoveryResponse> client;
     private final Resources resources;
-    private final Map<ResourceType, Subscription> subscriptions = new EnumMap<>(ResourceType.class);
+    private final Map<ResourceType, ResourceSubscription> subscriptions = new EnumMap<>(ResourceType.class);
     private String namespace = "";
     private ClientKind kind = ClientKind.GRPC;
     private long responses;
@@ -52,12 +52,12 @@ final class DiscoveryStream {
 
     /** The number of names that the client follows. */
     int names() {
-        return subscriptions.values().stream().mapToInt(Subscription::size).sum();
+        return subscriptions.values().stream().mapToInt(ResourceSubscription::size).sum();
     }
 
     /** An estimate of the memory that these names need. */
     long bytes() {
-        return subscriptions.values().stream().mapToLong(Subscription::bytes).sum();
+        return subscriptions.values().stream().mapToLong(ResourceSubscription::bytes).sum();
     }
 
     /**
@@ -86,7 +86,7 @@ final class DiscoveryStream {
         }
         request.getResourceNamesList().forEach(name -> checkLength("resource_names", name, Resources.MAX_NAME_BYTES));
         checkNotOlder(request.getVersionInfo());
-        Subscription subscription = subscriptions.computeIfAbsent(type, Subscription::new);
+        ResourceSubscription subscription = subscriptions.computeIfAbsent(type, ResourceSubscription::new);
         if (!subscription.follow(request, kind)) {
             return false;
         }
@@ -137,13 +137,13 @@ final class DiscoveryStream {
         boolean hasSent = true;
         while (hasSent) {
             hasSent = false;
-            for (Map.Entry<ResourceType, Subscription> entry : subscriptions.entrySet()) {
+            for (Map.Entry<ResourceType, ResourceSubscription> entry : subscriptions.entrySet()) {
                 hasSent |= client.isReady() && respond(entry.getKey(), entry.getValue(), view);
             }
         }
     }
 
-    private boolean respond(ResourceType type, Subscription subscription, View view) {
+    private boolean respond(ResourceType type, ResourceSubscription subscription, View view) {
         List<ByteString> next = subscription.next(name -> resources.endpoints(namespace, name, kind, view));
         if (next == null) {
             return false;

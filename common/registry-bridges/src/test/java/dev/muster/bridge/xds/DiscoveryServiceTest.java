@@ -99,7 +99,7 @@ final class DiscoveryServiceTest {
 
         client.send(ResourceType.CLUSTER, "", "orders");
         DiscoveryResponse clusters = client.next();
-        assertThat(clusters.getResourcesList()).containsExactly(Routes.cluster("orders"));
+        assertThat(clusters.getResourcesList()).containsExactly(RouteResources.cluster("orders"));
 
         client.send(ResourceType.ASSIGNMENT, "", "orders", "no such service");
         List<ClusterLoadAssignment> assignments = client.nextAssignments();
@@ -343,7 +343,7 @@ final class DiscoveryServiceTest {
 
         client.send(ResourceType.CLUSTER, first, "a", "b");
 
-        assertThat(client.next().getResourcesList()).containsExactly(Routes.cluster("a"), Routes.cluster("b"));
+        assertThat(client.next().getResourcesList()).containsExactly(RouteResources.cluster("a"), RouteResources.cluster("b"));
     }
 
     @Test

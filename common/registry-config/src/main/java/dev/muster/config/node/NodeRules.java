@@ -19,7 +19,7 @@ public final class NodeRules {
     /** Adds the values that follow from other settings, and records all problems and warnings in the settings. */
     public static void apply(Settings settings) {
         Preset preset = settings.get(SettingKeys.PRESET);
-        Member self = self(settings);
+        ConfiguredMember self = self(settings);
         settings.addMissing(List.of(
                 new Setting(SettingKeys.ELECTION_TIMEOUT.name(), preset.electionTimeout(), "preset " + preset),
                 new Setting(SettingKeys.LISTEN.name(), self.client().toString(), SettingKeys.PEERS.name()),
@@ -39,15 +39,15 @@ public final class NodeRules {
      * Returns the entry of this node in the peers. If there is none, records a problem and returns another entry, so
      * that the validation can continue.
      */
-    private static Member self(Settings settings) {
+    private static ConfiguredMember self(Settings settings) {
         String node = settings.get(SettingKeys.NODE);
-        List<Member> peers = settings.get(SettingKeys.PEERS);
-        Optional<Member> self =
+        List<ConfiguredMember> peers = settings.get(SettingKeys.PEERS);
+        Optional<ConfiguredMember> self =
                 peers.stream().filter(peer -> peer.name().equals(node)).findFirst();
         if (self.isEmpty() && settings.usable(SettingKeys.NODE, SettingKeys.PEERS)) {
             settings.refuse(
                     SettingKeys.NODE,
-                    "one of peers: " + peers.stream().map(Member::name).collect(Collectors.joining(", ")));
+                    "one of peers: " + peers.stream().map(ConfiguredMember::name).collect(Collectors.joining(", ")));
         }
         return self.orElse(peers.get(0));
     }

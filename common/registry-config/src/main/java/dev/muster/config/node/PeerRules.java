@@ -24,8 +24,8 @@ final class PeerRules {
     /**
      * Records a problem or a warning for each violated rule. {@code self} is the entry of this node in {@code peers}.
      */
-    void check(Member self) {
-        List<Member> peers = settings.get(SettingKeys.PEERS);
+    void check(ConfiguredMember self) {
+        List<ConfiguredMember> peers = settings.get(SettingKeys.PEERS);
         if (settings.usable(SettingKeys.PEERS)) {
             checkNamesAndPorts(peers);
             checkHostNames(peers);
@@ -41,13 +41,13 @@ final class PeerRules {
         }
     }
 
-    private void checkNamesAndPorts(List<Member> peers) {
+    private void checkNamesAndPorts(List<ConfiguredMember> peers) {
         Set<String> names = new HashSet<>();
-        for (Member peer : peers) {
+        for (ConfiguredMember peer : peers) {
             if (!names.add(peer.name())) {
                 settings.refuse(SettingKeys.PEERS, "each name once, not two of " + peer.name());
             }
-            for (Member other : peers) {
+            for (ConfiguredMember other : peers) {
                 boolean ordered = peer.name().compareTo(other.name()) < 0;
                 if (ordered && overlap(peer.client(), other.client())) {
                     settings.refuse(
@@ -60,8 +60,8 @@ final class PeerRules {
     }
 
     /** Clients in other languages may reject names that are invalid in a URI. */
-    private void checkHostNames(List<Member> peers) {
-        for (Member peer : peers) {
+    private void checkHostNames(List<ConfiguredMember> peers) {
+        for (ConfiguredMember peer : peers) {
             if (isValid(peer.client())) {
                 continue;
             }
@@ -99,7 +99,7 @@ final class PeerRules {
         }
     }
 
-    private void checkOwnAddress(Member self) {
+    private void checkOwnAddress(ConfiguredMember self) {
         HostPort own = self.client();
         if (settings.get(SettingKeys.LISTEN).port() != own.port()) {
             settings.refuse(SettingKeys.LISTEN, "port " + own.port() + ", as peers says of " + self.name());

@@ -13,7 +13,7 @@ public final class SettingKeys {
             SettingKey.of("node", "the name of this node, one of peers", "n1", SettingParsers::name);
     public static final SettingKey<Path> DATA =
             SettingKey.of("data", "the folder for all data of the node", "/var/lib/muster", SettingParsers::folder);
-    public static final SettingKey<List<Member>> PEERS = SettingKey.of(
+    public static final SettingKey<List<ConfiguredMember>> PEERS = SettingKey.of(
             "peers",
             "the first members, including this node: name=host:port of the client port",
             "n1=127.0.0.1:7440",

@@ -100,8 +100,8 @@ public final class SettingParsers {
     }
 
     /** Parses a comma-separated list of {@code name=host:port}. Returns the members ordered by name. */
-    static List<Member> members(String text) {
-        List<Member> members = new ArrayList<>();
+    static List<ConfiguredMember> members(String text) {
+        List<ConfiguredMember> members = new ArrayList<>();
         for (String part : text.replaceFirst(",\\s*$", "").split(",", -1)) {
             String[] sides = part.strip().split("=", 2);
             if (sides.length < 2) {
@@ -110,12 +110,12 @@ public final class SettingParsers {
                                 + part.strip());
             }
             try {
-                members.add(new Member(name(sides[0]), address(sides[1])));
+                members.add(new ConfiguredMember(name(sides[0]), address(sides[1])));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("in " + part.strip() + ": " + e.getMessage(), e);
             }
         }
-        members.sort(Comparator.comparing(Member::name));
+        members.sort(Comparator.comparing(ConfiguredMember::name));
         return List.copyOf(members);
     }
 

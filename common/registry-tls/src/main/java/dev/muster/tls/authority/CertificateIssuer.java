@@ -43,7 +43,7 @@ final class CertificateIssuer {
     private final SecureRandom random = new SecureRandom();
 
     /** Creates a certificate authority. */
-    Credential authority(String name, Instant now, Duration validity) {
+    KeyedCertificate authority(String name, Instant now, Duration validity) {
         return create(name, null, now, now.plus(validity), (builder, utils) -> {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -51,7 +51,7 @@ final class CertificateIssuer {
     }
 
     /** Creates a certificate that the authority signs. It does not outlive the authority. */
-    Credential issue(Credential authority, Subject subject, Instant now, Duration validity) {
+    KeyedCertificate issue(KeyedCertificate authority, Subject subject, Instant now, Duration validity) {
         Instant authorityExpires = authority.certificate().getNotAfter().toInstant();
         Instant expires = now.plus(validity);
         return create(
@@ -96,8 +96,8 @@ final class CertificateIssuer {
                 throws IOException, GeneralSecurityException;
     }
 
-    private Credential create(
-            String name, @Nullable Credential issuer, Instant now, Instant expires, Extensions extensions) {
+    private KeyedCertificate create(
+            String name, @Nullable KeyedCertificate issuer, Instant now, Instant expires, Extensions extensions) {
         try {
             KeyPair keys = newKeys();
             X500Name subject = new X500NameBuilder(BCStyle.INSTANCE)
@@ -118,7 +118,7 @@ final class CertificateIssuer {
             builder.addExtension(
                     Extension.subjectKeyIdentifier, false, utils.createSubjectKeyIdentifier(keys.getPublic()));
             extensions.add(builder, utils);
-            return new Credential(
+            return new KeyedCertificate(
                     new JcaX509CertificateConverter()
                             .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA")
                                     .build(issuer == null ? keys.getPrivate() : issuer.key()))),

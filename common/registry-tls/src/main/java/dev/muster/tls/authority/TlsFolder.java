@@ -86,7 +86,7 @@ public final class TlsFolder {
                 former.add(trusted.get(0));
                 PemFile.write(folder.resolve(FORMER), former);
             }
-            Credential next = issuer.authority(CertificateNames.OWN_AUTHORITY, now, AUTHORITY_VALIDITY);
+            KeyedCertificate next = issuer.authority(CertificateNames.OWN_AUTHORITY, now, AUTHORITY_VALIDITY);
             PemFile.write(file(AUTHORITY, KEY_SUFFIX), next.key());
             PemFile.write(
                     file(AUTHORITY, SUFFIX),
@@ -177,19 +177,19 @@ public final class TlsFolder {
     }
 
     private void issue(List<Subject> subjects, Instant now, Duration validity) throws IOException {
-        Credential authority = authority();
+        KeyedCertificate authority = authority();
         for (Subject subject : subjects) {
             write(subject.name(), issuer.issue(authority, subject, now, validity));
         }
     }
 
-    private void write(String name, Credential credential) throws IOException {
+    private void write(String name, KeyedCertificate credential) throws IOException {
         PemFile.write(file(name, KEY_SUFFIX), credential.key());
         PemFile.write(file(name, SUFFIX), credential.certificate());
     }
 
     /** Returns the authority that signs: the first one in its file. Further ones in the file are only trusted. */
-    private Credential authority() throws IOException {
+    private KeyedCertificate authority() throws IOException {
         Path file = file(AUTHORITY, SUFFIX);
         X509Certificate certificate = PemFile.readCertificates(file).get(0);
         try {
@@ -197,7 +197,7 @@ public final class TlsFolder {
         } catch (GeneralSecurityException e) {
             throw new IOException(file + ": has expired; create another one with 'muster tls renew --authority'", e);
         }
-        return new Credential(certificate, PemFile.readKey(file(AUTHORITY, KEY_SUFFIX), certificate));
+        return new KeyedCertificate(certificate, PemFile.readKey(file(AUTHORITY, KEY_SUFFIX), certificate));
     }
 
     private static boolean isSignedBy(X509Certificate authority, X509Certificate certificate) {

@@ -3,7 +3,7 @@ package dev.muster.cli.backup;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.context.Settings;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.output.YamlText;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class BackupManifest {
      * @param home the folder of this installation
      * @throws CliException if a path cannot be used in a manifest
      */
-    static String text(Settings settings, Path folder, BackupPlan plan, Path token, Path home) {
+    static String text(CommandSettings settings, Path folder, BackupPlan plan, Path token, Path home) {
         List<String> command = new ArrayList<>(
                 List.of(program(home), "backup", "run", folder.toAbsolutePath().toString()));
         command.addAll(plan.arguments());

@@ -7,7 +7,7 @@ import dev.muster.backup.BackupArchive.Entry;
 import dev.muster.backup.BackupArchive.Whole;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ErrorMapper;
+import dev.muster.cli.context.ExitMapper;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.RegularBackup;
 import dev.muster.client.Change;
@@ -70,7 +70,7 @@ final class BackupRound {
         } catch (IOException e) {
             problem = FileProblem.text(e);
         } catch (RuntimeException | OutOfMemoryError e) {
-            problem = String.valueOf(ErrorMapper.toCliException(e).getMessage());
+            problem = String.valueOf(ExitMapper.toCliException(e).getMessage());
         }
         return new Result(newest, foreign, problem);
     }

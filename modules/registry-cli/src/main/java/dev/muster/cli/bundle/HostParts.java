@@ -46,7 +46,7 @@ public record HostParts(Path proc, Optional<Path> process, Path configuration, P
         Map<String, Path> logs = new LinkedHashMap<>();
         for (Path manifest : manifests(bundle)) {
             String unit = unit(manifest);
-            bundle.json("manifests/" + unit + ".json", () -> document(manifest, Manifests.reduce(read(manifest))));
+            bundle.json("manifests/" + unit + ".json", () -> document(manifest, ManifestRedaction.reduce(read(manifest))));
             if (isNode(manifest)) {
                 logs.put(unit, keeper.resolve("logs").resolve(unit + ".log"));
             }
@@ -67,7 +67,7 @@ public record HostParts(Path proc, Optional<Path> process, Path configuration, P
                 bundle.text("logs/" + log.getKey() + ".log.1", () -> FileTail.read(older));
             }
         }
-        bundle.text("logs/journal.log", Journal::read);
+        bundle.text("logs/journal.log", SystemdJournal::read);
     }
 
     /** Returns the settings of the node by their sources. The command line wins over the environment, and that over the file. */
@@ -142,7 +142,7 @@ public record HostParts(Path proc, Optional<Path> process, Path configuration, P
     /** Returns whether the unit is a node of the registry. The logs of all other units belong to applications. */
     private static boolean isNode(Path manifest) {
         try {
-            return Manifests.isNode(read(manifest));
+            return ManifestRedaction.isNode(read(manifest));
         } catch (IOException e) {
             return false;
         }

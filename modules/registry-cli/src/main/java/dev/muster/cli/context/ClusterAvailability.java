@@ -16,7 +16,7 @@ public final class ClusterAvailability {
     private ClusterAvailability() {}
 
     /** Finds out why a call was unavailable: no node is reachable, or the cluster has no leader. */
-    static RuntimeException explainUnavailable(Settings settings, MusterClient client, MusterException failure) {
+    static RuntimeException explainUnavailable(CommandSettings settings, MusterClient client, MusterException failure) {
         List<NodeAnswer<NodeStatus>> nodes = client.cluster().status();
         if (isUnreachable(nodes)) {
             return unreachable(settings, nodes);
@@ -38,7 +38,7 @@ public final class ClusterAvailability {
     }
 
     /** Returns the error for a cluster without a reachable node, with the problem of the first one. */
-    public static CliException unreachable(Settings settings, List<? extends NodeAnswer<?>> nodes) {
+    public static CliException unreachable(CommandSettings settings, List<? extends NodeAnswer<?>> nodes) {
         Endpoints endpoints = settings.endpoints();
         NodeAnswer<?> first = nodes.get(0);
         return new CliException(

@@ -12,10 +12,10 @@ public interface Connector {
      *
      * @param sessionTtl the TTL of the client's session
      */
-    MusterClient connect(Settings settings, Duration sessionTtl);
+    MusterClient connect(CommandSettings settings, Duration sessionTtl);
 
     /** Creates a client that connects to the registry. */
-    static MusterClient connectToRegistry(Settings settings, Duration sessionTtl) {
+    static MusterClient connectToRegistry(CommandSettings settings, Duration sessionTtl) {
         MusterClient.Builder client = MusterClient.builder()
                 .endpoints(settings.endpoints().addresses().toArray(String[]::new))
                 .discovery(settings.discovery())

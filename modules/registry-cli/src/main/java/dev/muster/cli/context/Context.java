@@ -47,7 +47,7 @@ public final class Context {
         this.nanoTime = nanoTime;
     }
 
-    public Settings settings() {
+    public CommandSettings settings() {
         return options.resolve(environment, this::warnOnce);
     }
 
@@ -101,7 +101,7 @@ public final class Context {
      * Returns the settings with the nodes that this configuration file of a node names, unless the user has named others with
      * {@code --endpoints}.
      */
-    public Settings settingsFor(Path nodeConfiguration) {
+    public CommandSettings settingsFor(Path nodeConfiguration) {
         Map<String, String> changed = new HashMap<>(environment);
         changed.keySet().removeAll(Endpoints.VARIABLES);
         changed.put("MUSTER_CONFIG", nodeConfiguration.toString());
@@ -120,7 +120,7 @@ public final class Context {
     }
 
     /** Runs the work with a client that connects only to the endpoints of these settings, and closes the client. */
-    public <T> T callWithoutDiscovery(Settings settings, Function<MusterClient, T> work) {
+    public <T> T callWithoutDiscovery(CommandSettings settings, Function<MusterClient, T> work) {
         try (MusterClient client = connector.connect(settings.with(settings.endpoints(), false), SESSION_TTL)) {
             return work.apply(client);
         }
@@ -137,7 +137,7 @@ public final class Context {
     }
 
     private <T> T callWithClient(Duration sessionTtl, Function<MusterClient, T> work) {
-        Settings settings = settings();
+        CommandSettings settings = settings();
         try (MusterClient client = connector.connect(settings, sessionTtl)) {
             try {
                 return work.apply(client);

@@ -88,8 +88,8 @@ public final class GlobalOptions {
      * @param warnings receives one line for each secret that is not protected
      * @throws CliException if a value is invalid; the message names its source
      */
-    public Settings resolve(Map<String, String> environment, Consumer<String> warnings) {
-        Settings settings = new Settings(
+    public CommandSettings resolve(Map<String, String> environment, Consumer<String> warnings) {
+        CommandSettings settings = new CommandSettings(
                 Endpoints.find(endpoints, environment),
                 true,
                 resolve("namespace", namespace, environment, "", Function.identity()),

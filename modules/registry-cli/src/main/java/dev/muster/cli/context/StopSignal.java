@@ -54,7 +54,7 @@ public final class StopSignal {
 
     /** Passes the names of signals to the receiver from now on. They no longer end this process. */
     public void passOn(Consumer<String> receiver) {
-        Signals.receive(receiver);
+        SignalHandlers.receive(receiver);
         var unused = requested.thenRun(() -> receiver.accept("TERM"));
     }
 

@@ -9,7 +9,7 @@ import dev.muster.cli.cluster.ClusterNodes;
 import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.context.Settings;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.doctor.NodeHttp;
 import dev.muster.cli.mirror.RegisteredSites;
 import dev.muster.cli.output.BackupReports;
@@ -38,10 +38,10 @@ final class ClusterParts {
     private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(3);
 
     private final Context context;
-    private final Settings settings;
+    private final CommandSettings settings;
     private final Bundle bundle;
 
-    ClusterParts(Context context, Settings settings, Bundle bundle) {
+    ClusterParts(Context context, CommandSettings settings, Bundle bundle) {
         this.context = context;
         this.settings = settings;
         this.bundle = bundle;

@@ -10,8 +10,8 @@ import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.GlobalOptions;
-import dev.muster.cli.context.Settings;
-import dev.muster.cli.doctor.Cluster;
+import dev.muster.cli.context.CommandSettings;
+import dev.muster.cli.doctor.ClusterAnswers;
 import dev.muster.cli.doctor.Doctor;
 import dev.muster.cli.doctor.Finding;
 import dev.muster.cli.doctor.Installation;
@@ -20,7 +20,7 @@ import dev.muster.cli.doctor.Severity;
 import dev.muster.cli.keeper.KeeperCommand;
 import dev.muster.cli.mirror.RegisteredSites;
 import dev.muster.cli.output.BackupReports;
-import dev.muster.cli.process.LocalNode;
+import dev.muster.cli.process.MemberProcess;
 import dev.muster.client.Member;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
@@ -47,7 +47,7 @@ final class HostExamination {
 
     private final Context context;
     private final Path file;
-    private final Settings given;
+    private final CommandSettings given;
     private final Optional<NodeSettings> node;
     private final Optional<ProcessHandle> process;
     private final List<Finding> findings = new ArrayList<>();
@@ -68,8 +68,8 @@ final class HostExamination {
     }
 
     /** Takes what the user has not named from the variables of the keeper. The peers of a node win over its endpoints. */
-    private Settings withHostVariables(Settings named, boolean hasConfig) {
-        Settings keeper;
+    private CommandSettings withHostVariables(CommandSettings named, boolean hasConfig) {
+        CommandSettings keeper;
         try {
             keeper = new GlobalOptions().resolve(HostVariables.beside(file), warning -> {});
         } catch (IOException | CliException e) {
@@ -83,7 +83,7 @@ final class HostExamination {
         }
         boolean hasEndpoints =
                 hasConfig || node.isPresent() || named.endpoints().areNamed();
-        return new Settings(
+        return new CommandSettings(
                 hasEndpoints || !keeper.endpoints().areNamed() ? named.endpoints() : keeper.endpoints(),
                 named.discovery(),
                 named.namespace(),
@@ -115,8 +115,8 @@ final class HostExamination {
 
     private Optional<ProcessHandle> findProcess(HostPort address) {
         try {
-            return LocalNode.find(new Member("", "", address.toString(), "", false))
-                    .map(LocalNode::process);
+            return MemberProcess.find(new Member("", "", address.toString(), "", false))
+                    .map(MemberProcess::process);
         } catch (CliException several) {
             findings.add(new Finding(
                     Severity.WARNING,
@@ -138,7 +138,7 @@ final class HostExamination {
     }
 
     /** Returns the settings for calls to the cluster, with the certificates of the node if there are no others. */
-    Settings settings() {
+    CommandSettings settings() {
         return given.tls().isPresent() ? given : given.with(node.flatMap(NodeSettings::tls));
     }
 
@@ -149,7 +149,7 @@ final class HostExamination {
 
     /** Runs all checks. Returns the findings that matter most first. */
     List<Finding> run() {
-        Cluster cluster = cluster();
+        ClusterAnswers cluster = cluster();
         Optional<Path> processFolder = process.map(found -> PROC.resolve(Long.toString(found.pid())));
         List<Finding> all = new ArrayList<>(findings);
         Installation installation = new Installation(
@@ -161,8 +161,8 @@ final class HostExamination {
         return all;
     }
 
-    private Cluster cluster() {
-        Settings settings = settings();
+    private ClusterAnswers cluster() {
+        CommandSettings settings = settings();
         try {
             return context.callWithoutDiscovery(settings, client -> ask(client, settings));
         } catch (MusterException | IllegalArgumentException | IllegalStateException e) {
@@ -171,11 +171,11 @@ final class HostExamination {
                     "cluster",
                     "the nodes could not be asked: " + e.getMessage(),
                     "correct the endpoints and certificates of this command"));
-            return new Cluster(List.of(), List.of(), BackupReports.UNREACHABLE, settings.tls());
+            return new ClusterAnswers(List.of(), List.of(), BackupReports.UNREACHABLE, settings.tls());
         }
     }
 
-    private static Cluster ask(MusterClient client, Settings settings) {
+    private static ClusterAnswers ask(MusterClient client, CommandSettings settings) {
         ClusterNodes nodes = ClusterNodes.queryEndpoints(client.cluster());
         boolean reachable = !ClusterAvailability.isUnreachable(nodes.answers());
         BackupReports backups = RegisteredBackups.reports(client, nodes.answers(), Instant.now());
@@ -185,7 +185,7 @@ final class HostExamination {
             found.addAll(CheckFindings.of(client));
             found.addAll(SiteFindings.of(RegisteredSites.read(client, nodes.answers(), Instant.now())));
         }
-        return new Cluster(nodes.withoutOutsiders().nodes(), found, backups, settings.tls());
+        return new ClusterAnswers(nodes.withoutOutsiders().nodes(), found, backups, settings.tls());
     }
 
     /** Returns what the status of the nodes shows. */

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Checks the backups that are registered in the cluster. */
-final class BackupCheck implements Check {
+final class BackupCheck implements DoctorCheck {
     private static final String SUBJECT = "backup";
 
     private final BackupReports backups;

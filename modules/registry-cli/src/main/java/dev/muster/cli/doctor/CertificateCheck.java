@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Checks the certificates of a program: whether it can read them, they belong together, are trusted, and are valid for long. */
-final class CertificateCheck implements Check {
+final class CertificateCheck implements DoctorCheck {
     private static final String SUBJECT = "certificates";
     private static final String COPY =
             "copy the certificate, its key and ca.pem again from the folder in which 'muster tls' has created them";

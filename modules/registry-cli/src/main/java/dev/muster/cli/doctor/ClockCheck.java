@@ -14,7 +14,7 @@ import java.util.List;
  * Compares the clock of this host with that of a node, which is in the header {@code Date} of its HTTP responses. Allows for the
  * time that the request took, and for the missing fraction of a second.
  */
-final class ClockCheck implements Check {
+final class ClockCheck implements DoctorCheck {
     /** The same limit as in {@code hosts.sh}. */
     private static final Duration ALLOWED = Duration.ofSeconds(5);
 

@@ -19,7 +19,7 @@ import java.util.Optional;
  * Finds out whether the next start of the node would accept its configuration file. A running node may have further settings on
  * its command line and in its environment; these count, too.
  */
-final class ConfigurationCheck implements Check {
+final class ConfigurationCheck implements DoctorCheck {
     private static final String MAIN_CLASS = "dev.muster.server.Main";
 
     private final Installation installation;

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * Measures how long a small write takes until it is durable. The fastest of some writes counts, because others can be slow for
  * reasons that do not last.
  */
-final class DiskLatencyCheck implements Check {
+final class DiskLatencyCheck implements DoctorCheck {
     private static final int SAMPLES = 5;
     private static final int BYTES = 4096;
     /** Nodes give leadership away if their disk is slower than this. */

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Compares the free space on the disk of the data folder with the reserve of the node. */
-final class DiskSpaceCheck implements Check {
+final class DiskSpaceCheck implements DoctorCheck {
     /** The node still serves with this multiple of its reserve, but perhaps not for long. */
     private static final int SCARCE = 2;
 

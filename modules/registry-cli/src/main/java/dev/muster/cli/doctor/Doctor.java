@@ -48,8 +48,8 @@ public final class Doctor {
      * @param process the folder of its process in {@code /proc}; empty if it does not run
      */
     public List<Finding> examine(
-            Installation installation, Optional<NodeSettings> node, Optional<Path> process, Cluster cluster) {
-        List<Check.Named> checks = new ArrayList<>();
+            Installation installation, Optional<NodeSettings> node, Optional<Path> process, ClusterAnswers cluster) {
+        List<DoctorCheck.Named> checks = new ArrayList<>();
         node.ifPresent(settings -> {
             add(checks, "configuration", new ConfigurationCheck(installation, process));
             addNode(checks, settings, process);
@@ -85,7 +85,7 @@ public final class Doctor {
         return Examination.run(checks, limit);
     }
 
-    private void addNode(List<Check.Named> checks, NodeSettings node, Optional<Path> process) {
+    private void addNode(List<DoctorCheck.Named> checks, NodeSettings node, Optional<Path> process) {
         add(checks, "standby", new ReplacedCheck(node.data()));
         add(checks, "disk", new DiskSpaceCheck(node.data(), node.diskReserve(), surroundings.space()));
         add(checks, "disk", new DiskLatencyCheck(node.data(), surroundings.nanoTime()));
@@ -95,12 +95,12 @@ public final class Doctor {
         node.tls().ifPresent(files -> addTls(checks, files, Optional.of(node.node())));
     }
 
-    private void addTls(List<Check.Named> checks, TlsFiles files, Optional<String> node) {
+    private void addTls(List<DoctorCheck.Named> checks, TlsFiles files, Optional<String> node) {
         add(checks, "certificates", new CertificateCheck(files, node, surroundings.clock()));
         files.key().ifPresent(key -> add(checks, "tls", new KeyAccessCheck(key)));
     }
 
-    private void addPeer(List<Check.Named> checks, NodeRow row, Optional<NodeSettings> node, boolean runs) {
+    private void addPeer(List<DoctorCheck.Named> checks, NodeRow row, Optional<NodeSettings> node, boolean runs) {
         HostPort address = HostPort.parse(row.answer().endpoint());
         if (row.answer().answer().isEmpty() && node.flatMap(NodeSettings::own).equals(Optional.of(address))) {
             add(
@@ -130,7 +130,7 @@ public final class Doctor {
                         "correct the other findings and start it; its log says why it has ended or waits");
     }
 
-    private static Set<String> hosts(Optional<NodeSettings> node, Cluster cluster) {
+    private static Set<String> hosts(Optional<NodeSettings> node, ClusterAnswers cluster) {
         return Stream.concat(
                         node.stream().flatMap(settings -> settings.peers().stream()),
                         cluster.nodes().stream()
@@ -143,7 +143,7 @@ public final class Doctor {
         return process.isPresent() ? Optional.of(Files.getOwner(process.get()).getName()) : Optional.empty();
     }
 
-    private static void add(List<Check.Named> checks, String subject, Check check) {
-        checks.add(new Check.Named(subject, check));
+    private static void add(List<DoctorCheck.Named> checks, String subject, DoctorCheck check) {
+        checks.add(new DoctorCheck.Named(subject, check));
     }
 }

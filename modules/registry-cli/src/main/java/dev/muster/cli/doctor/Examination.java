@@ -20,7 +20,7 @@ final class Examination {
     private Examination() {}
 
     /** Runs all checks for at most this time. Returns the findings that matter most first. */
-    static List<Finding> run(List<Check.Named> checks, Duration limit) {
+    static List<Finding> run(List<DoctorCheck.Named> checks, Duration limit) {
         // A check can wait for a disk that never answers. Its thread must not keep the program running.
         ExecutorService threads = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "muster-doctor");

@@ -18,7 +18,7 @@ import java.util.Set;
  * Checks that the data folder exists, that nobody else can read it, and that its files belong to the user of the node. Commands
  * of root, such as a restored backup, leave files that the node cannot write.
  */
-final class FolderCheck implements Check {
+final class FolderCheck implements DoctorCheck {
     private static final String SUBJECT = "data";
     private static final int MAX_FILES = 10_000;
     private static final int DEPTH = 3;

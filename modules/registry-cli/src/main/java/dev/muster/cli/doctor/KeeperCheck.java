@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reports what the keeper of this host knows: units that do not run or are not listed, and a registry that it cannot reach. */
-final class KeeperCheck implements Check {
+final class KeeperCheck implements DoctorCheck {
     private static final String SUBJECT = "keeper";
 
     private final Installation.Keeper keeper;

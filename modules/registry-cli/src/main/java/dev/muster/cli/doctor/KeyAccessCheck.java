@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Checks that a private key follows the rule for secrets, and that its folder lets nobody else replace it. */
-final class KeyAccessCheck implements Check {
+final class KeyAccessCheck implements DoctorCheck {
     private static final String SUBJECT = "tls";
 
     private final Path key;

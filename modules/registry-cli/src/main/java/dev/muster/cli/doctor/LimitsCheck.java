@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Checks how many files a process may open, and how many tasks its user and its control groups may have. */
-final class LimitsCheck implements Check {
+final class LimitsCheck implements DoctorCheck {
     private static final long LEAST_FILES = 4096;
     private static final long LEAST_TASKS = 1024;
     /** A node has about a hundred threads. */

@@ -9,7 +9,7 @@ import java.util.List;
  * Finds out whether the node listens on loopback by mistake, because its host resolves its own name to loopback, while other
  * nodes run on other hosts.
  */
-final class LoopbackCheck implements Check {
+final class LoopbackCheck implements DoctorCheck {
     private final HostPort own;
     private final List<HostPort> peers;
     private final NameCheck.Resolver resolver;

@@ -6,7 +6,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 
 /** Resolves the host name of a node. */
-final class NameCheck implements Check {
+final class NameCheck implements DoctorCheck {
     private final String host;
     private final Resolver resolver;
 

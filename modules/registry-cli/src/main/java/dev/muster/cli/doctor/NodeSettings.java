@@ -4,7 +4,7 @@ package dev.muster.cli.doctor;
 import dev.muster.config.HostPort;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.node.ConfigException;
-import dev.muster.config.node.Member;
+import dev.muster.config.node.ConfiguredMember;
 import dev.muster.config.node.SettingKey;
 import dev.muster.config.node.SettingKeys;
 import dev.muster.config.node.Settings;
@@ -65,15 +65,15 @@ public record NodeSettings(
             return Optional.empty();
         }
         String name = settings.get(SettingKeys.NODE);
-        List<Member> peers = settings.optional(SettingKeys.PEERS).orElse(List.of());
+        List<ConfiguredMember> peers = settings.optional(SettingKeys.PEERS).orElse(List.of());
         Optional<HostPort> own = peers.stream()
                 .filter(peer -> peer.name().equals(name))
-                .map(Member::client)
+                .map(ConfiguredMember::client)
                 .findFirst();
         NodeSettings read = new NodeSettings(
                 name,
                 settings.get(SettingKeys.DATA),
-                peers.stream().map(Member::client).toList(),
+                peers.stream().map(ConfiguredMember::client).toList(),
                 own,
                 settings.optional(SettingKeys.LISTEN).or(() -> own),
                 settings.get(SettingKeys.DISK_RESERVE),

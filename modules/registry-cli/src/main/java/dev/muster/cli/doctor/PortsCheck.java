@@ -10,9 +10,9 @@ import java.util.List;
 
 /**
  * Finds out which ports of a node this host can reach, and why a node does not answer. The nodes check the other direction
- * themselves, and report it in their status: see {@link Cluster#findings}.
+ * themselves, and report it in their status: see {@link ClusterAnswers#findings}.
  */
-final class PortsCheck implements Check {
+final class PortsCheck implements DoctorCheck {
     private static final String FIREWALL = " in the firewalls of both hosts and of the network between them";
 
     private final NodeRow node;

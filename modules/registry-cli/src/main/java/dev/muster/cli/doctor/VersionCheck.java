@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Finds nodes that run different releases. */
-final class VersionCheck implements Check {
+final class VersionCheck implements DoctorCheck {
     private final List<NodeStatus> nodes;
 
     VersionCheck(List<NodeStatus> nodes) {

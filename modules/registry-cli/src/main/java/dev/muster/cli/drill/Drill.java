@@ -8,7 +8,7 @@ import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.load.AckedLoad;
 import dev.muster.cli.output.DrillView;
 import dev.muster.cli.output.DrillView.Result;
-import dev.muster.cli.process.LocalNode;
+import dev.muster.cli.process.MemberProcess;
 import dev.muster.client.EventPair;
 import dev.muster.client.Member;
 import dev.muster.client.MusterClient;
@@ -54,7 +54,7 @@ final class Drill {
 
     /** Injects a fault into a node. Returns a condition that becomes true when the fault is over. */
     interface Fault {
-        BooleanSupplier inject(LocalNode node);
+        BooleanSupplier inject(MemberProcess node);
     }
 
     /**
@@ -63,9 +63,9 @@ final class Drill {
      *
      * @param announce called with the target node before anything happens to the cluster
      */
-    ExitCode run(Fault fault, Consumer<LocalNode> announce) {
+    ExitCode run(Fault fault, Consumer<MemberProcess> announce) {
         List<Member> members = requireHealthyMembers();
-        LocalNode node = makeLocalLeader(members, announce);
+        MemberProcess node = makeLocalLeader(members, announce);
         return runRecorded(node.member().node(), () -> {
             try (AckedLoad load = new AckedLoad(client)) {
                 await("writes are acknowledged", () -> load.acknowledged() >= MIN_WRITES);
@@ -152,15 +152,15 @@ final class Drill {
         return members;
     }
 
-    private LocalNode makeLocalLeader(List<Member> members, Consumer<LocalNode> announce) {
-        List<Member> local = members.stream().filter(LocalNode::isLocal).toList();
+    private MemberProcess makeLocalLeader(List<Member> members, Consumer<MemberProcess> announce) {
+        List<Member> local = members.stream().filter(MemberProcess::isLocal).toList();
         Member chosen = local.stream()
                 .filter(Member::leader)
                 .findFirst()
                 .or(() -> local.stream().findFirst())
                 .orElseThrow(() -> new CliException(
                         ExitCode.REFUSED, "no node runs on this host (expected: run a drill on the host of a node)"));
-        LocalNode node = LocalNode.find(chosen)
+        MemberProcess node = MemberProcess.find(chosen)
                 .orElseThrow(() -> new CliException(
                         ExitCode.REFUSED,
                         "the process of " + chosen.node() + " at " + chosen.address()

@@ -5,7 +5,7 @@ import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.Durations;
-import dev.muster.cli.process.LocalNode;
+import dev.muster.cli.process.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -118,7 +118,7 @@ public final class DrillCommand {
 
     private int fault(String name, String effect, boolean yes, Drill.Fault fault) {
         checkStepTimeout();
-        Consumer<LocalNode> announce = node -> {
+        Consumer<MemberProcess> announce = node -> {
             String sentence =
                     node.member().node() + " (process " + node.process().pid() + ") " + effect;
             if (!yes) {

@@ -8,7 +8,7 @@ import dev.muster.cli.output.Output;
 import dev.muster.cli.output.PlanView;
 import dev.muster.client.MusterException;
 import dev.muster.sync.file.InstanceFiles;
-import dev.muster.sync.reconcile.Catalog;
+import dev.muster.sync.reconcile.CatalogReader;
 import dev.muster.sync.reconcile.Plan;
 import dev.muster.sync.reconcile.Reconciler;
 import dev.muster.sync.reconcile.Reconciler.Permit;
@@ -66,7 +66,7 @@ public final class ApplyCommand implements Callable<Integer> {
     public Integer call() {
         Reconciler reconciler = read().reconciler(permits());
         return context.withClient(client -> {
-                    Reconciliation run = new Reconciliation(reconciler, new Catalog(client), client::writeAllDirect);
+                    Reconciliation run = new Reconciliation(reconciler, new CatalogReader(client), client::writeAllDirect);
                     Plan plan = dryRun ? run.compare() : write(run);
                     if (dryRun || plan.obstacles().isEmpty()) {
                         show(plan);

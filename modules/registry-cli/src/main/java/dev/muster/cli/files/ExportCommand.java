@@ -8,7 +8,7 @@ import dev.muster.cli.output.Format;
 import dev.muster.cli.output.Output;
 import dev.muster.client.ServiceInstance;
 import dev.muster.sync.file.Export;
-import dev.muster.sync.reconcile.Catalog;
+import dev.muster.sync.reconcile.CatalogReader;
 import dev.muster.sync.reconcile.Owner;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +39,7 @@ public final class ExportCommand implements Callable<Integer> {
         Predicate<ServiceInstance> selected = ofOwner().and(Export::includes);
         Output output = context.output();
         Export export = context.callWithClient(client -> new Export(
-                new Catalog(client).instances(context.settings().namespace()).filter(selected),
+                new CatalogReader(client).instances(context.settings().namespace()).filter(selected),
                 line -> output.talk("warning: " + line)));
         if (context.settings().format() == Format.JSON) {
             output.document(Map.of("documents", export.documents()));

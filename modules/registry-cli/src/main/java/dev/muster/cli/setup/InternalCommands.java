@@ -4,7 +4,7 @@ package dev.muster.cli.setup;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.context.Settings;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
@@ -157,9 +157,9 @@ public final class InternalCommands {
     }
 
     /** Of the user's settings, only the certificates apply: the namespace and the token may be those of another cluster. */
-    private Settings settings(Endpoints endpoints) {
-        Settings user = context.settings();
-        return new Settings(endpoints, false, "", user.format(), REQUEST_TIMEOUT, Optional.empty(), user.tls());
+    private CommandSettings settings(Endpoints endpoints) {
+        CommandSettings user = context.settings();
+        return new CommandSettings(endpoints, false, "", user.format(), REQUEST_TIMEOUT, Optional.empty(), user.tls());
     }
 
     private interface Step {

@@ -5,7 +5,7 @@ import dev.muster.backup.SiteContact;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.context.Settings;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.output.NodeProblem;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.NodeAnswer;
@@ -62,7 +62,7 @@ record FirstSite(List<Node> nodes) {
      * @param lost the addresses at which the operator has made sure that no node of the site runs
      */
     static FirstSite ask(Context context, String clusterId, Optional<SiteContact> contact, List<String> lost) {
-        Settings settings = context.settings();
+        CommandSettings settings = context.settings();
         Set<String> addresses = new LinkedHashSet<>();
         if (settings.endpoints().areNamed()) {
             addresses.addAll(settings.endpoints().addresses());

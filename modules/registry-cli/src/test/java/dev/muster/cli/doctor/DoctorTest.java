@@ -194,8 +194,8 @@ final class DoctorTest {
             throw new IOException("connection refused");
         };
         finds("warning: the keeper of this host could not be asked: connection refused", "start the keeper");
-        Check clock = new ClockCheck("n2", new HostPort("beta", 7440), node -> "", Clock.systemUTC());
-        assertThat(Examination.run(List.of(new Check.Named("clock", clock)), Duration.ofSeconds(30)))
+        DoctorCheck clock = new ClockCheck("n2", new HostPort("beta", 7440), node -> "", Clock.systemUTC());
+        assertThat(Examination.run(List.of(new DoctorCheck.Named("clock", clock)), Duration.ofSeconds(30)))
                 .singleElement()
                 .matches(Finding::isSerious);
     }
@@ -268,7 +268,7 @@ final class DoctorTest {
         CountDownLatch never = new CountDownLatch(1);
         assertThat(Examination.run(
                                 List.of(
-                                        new Check.Named("disk", () -> {
+                                        new DoctorCheck.Named("disk", () -> {
                                             try {
                                                 never.await();
                                             } catch (InterruptedException e) {
@@ -276,7 +276,7 @@ final class DoctorTest {
                                             }
                                             return List.of();
                                         }),
-                                        new Check.Named("names", () -> {
+                                        new DoctorCheck.Named("names", () -> {
                                             throw new IOException("broken");
                                         })),
                                 Duration.ofSeconds(6))

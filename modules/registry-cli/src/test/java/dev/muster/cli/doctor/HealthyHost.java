@@ -166,7 +166,7 @@ final class HealthyHost {
                                 new Installation(data.resolveSibling("muster.yaml"), Map.of(), keeper),
                                 node,
                                 Optional.of(process).filter(folder -> runs),
-                                new Cluster(
+                                new ClusterAnswers(
                                         nodes,
                                         List.of(),
                                         new BackupReports(backups, backupsFailure),

@@ -35,7 +35,7 @@ public final class IncidentUploader implements AutoCloseable {
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
     private static final InstanceKey MISSING_INSTANCE = InstanceKey.of("muster-keeper", "nobody");
 
-    private final Journal journal;
+    private final IncidentJournal journal;
     private final MusterClient client;
     private final Semaphore signal = new Semaphore(0);
     private final Thread thread;
@@ -46,7 +46,7 @@ public final class IncidentUploader implements AutoCloseable {
     private boolean outcomeUnknown = true;
 
     /** Starts the upload. The caller owns the journal and the client. */
-    public IncidentUploader(Journal journal, MusterClient client) {
+    public IncidentUploader(IncidentJournal journal, MusterClient client) {
         this.journal = journal;
         this.client = client;
         thread = DaemonThreads.named("muster-upload").newThread(this::run);

@@ -4,7 +4,7 @@ package dev.muster.keeper.unit;
 import dev.muster.client.ServiceView;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
-import dev.muster.keeper.incident.Journal;
+import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.memory.Replacement.EventType;
 import dev.muster.keeper.probe.Prober;
 import dev.muster.keeper.process.Launcher;
@@ -51,7 +51,7 @@ public record KeeperContext(
         Launcher launcher,
         Prober prober,
         PortAllocator ports,
-        Journal journal,
+        IncidentJournal journal,
         IncidentArchive archive,
         Consumer<Incident> onIncident,
         String namespace) {

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 /** What all checks of a checker share. */
 record CheckContext(
         LongSupplier clock,
-        Membership membership,
+        GroupMembership membership,
         Agenda agenda,
         ProbeQueue probes,
         SilenceGuard guard,

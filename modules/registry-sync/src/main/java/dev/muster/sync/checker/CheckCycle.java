@@ -10,8 +10,8 @@ import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
 import dev.muster.config.check.InvalidCheckException;
-import dev.muster.sync.probe.Outcome;
-import dev.muster.sync.probe.Target;
+import dev.muster.sync.probe.ProbeOutcome;
+import dev.muster.sync.probe.ProbeTarget;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ final class CheckCycle implements Runnable {
     private final CheckContext context;
     private final ServiceView view;
     /** Null if the check is invalid. */
-    private final @Nullable Target target;
+    private final @Nullable ProbeTarget target;
 
     private final long phase;
     private Listed listed;
@@ -49,12 +49,12 @@ final class CheckCycle implements Runnable {
         this.roles = Roles.NONE;
     }
 
-    private static @Nullable Target target(ServiceInstance instance, CheckerLog log) {
+    private static @Nullable ProbeTarget target(ServiceInstance instance, CheckerLog log) {
         try {
             Check check = Check.parse(declaration(instance))
                     .requireEndpoint(
                             instance.endpoints().stream().map(Endpoint::name).toList());
-            return new Target(check, instance.endpoint(check.endpoint()));
+            return new ProbeTarget(check, instance.endpoint(check.endpoint()));
         } catch (InvalidCheckException e) {
             log.tell("the check of " + instance.key() + " is invalid: " + e.getMessage());
             return null;
@@ -157,7 +157,7 @@ final class CheckCycle implements Runnable {
         }
         long begun = context.now();
         probeBy(nextTurn(begun, everyMillis()));
-        Target valid = target;
+        ProbeTarget valid = target;
         if (valid == null) {
             listed.notRun(CheckProblem.INVALID, roles.self()).ifPresent(this::write);
         } else {
@@ -176,10 +176,10 @@ final class CheckCycle implements Runnable {
         return may;
     }
 
-    private void probed(Target probed, Outcome outcome, long begun) {
+    private void probed(ProbeTarget probed, ProbeOutcome outcome, long begun) {
         becomeIdle();
         long now = context.now();
-        if (outcome instanceof Outcome.Unknown unknown) {
+        if (outcome instanceof ProbeOutcome.Unknown unknown) {
             context.log()
                     .warn(
                             CheckerLog.Topic.PROBE,
@@ -187,7 +187,7 @@ final class CheckCycle implements Runnable {
             probeBy(now + REPEAT_MILLIS);
         } else if (mayWrite()) {
             evidence = evidence.with(
-                    outcome instanceof Outcome.Failed failed ? Optional.of(failed.problem()) : Optional.empty(), now);
+                    outcome instanceof ProbeOutcome.Failed failed ? Optional.of(failed.problem()) : Optional.empty(), now);
             if (evidence.failuresInARow() == 1 && !listed.isDown()) {
                 // Not sooner either, so that one short fault does not count twice.
                 context.agenda().cancel(this);
@@ -197,7 +197,7 @@ final class CheckCycle implements Runnable {
         }
     }
 
-    private void decide(Target probed, long now) {
+    private void decide(ProbeTarget probed, long now) {
         String host = probed.endpoint().host();
         if (evidence.problem().map(CheckProblem::isAnswer).orElse(true)) {
             context.guard().answered(host);

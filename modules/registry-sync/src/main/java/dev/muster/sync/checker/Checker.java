@@ -61,7 +61,7 @@ public final class Checker {
         this.group = options.group();
         this.context = new CheckContext(
                 clock,
-                new Membership(client, options, log),
+                new GroupMembership(client, options, log),
                 new Agenda(),
                 new ProbeQueue(platform.transport(), options.allowed(), clock),
                 new SilenceGuard(),

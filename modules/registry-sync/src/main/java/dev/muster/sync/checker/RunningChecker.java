@@ -2,10 +2,10 @@
 package dev.muster.sync.checker;
 
 import dev.muster.client.MusterClient;
-import dev.muster.sync.probe.Outcome;
+import dev.muster.sync.probe.ProbeOutcome;
 import dev.muster.sync.probe.ProbeQueue;
 import dev.muster.sync.probe.SocketTransport;
-import dev.muster.sync.probe.Target;
+import dev.muster.sync.probe.ProbeTarget;
 import dev.muster.sync.probe.Transport;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
@@ -105,7 +105,7 @@ public final class RunningChecker implements AutoCloseable {
         }
 
         @Override
-        public Runnable start(Target target, InetSocketAddress address, Consumer<Outcome> receiver) {
+        public Runnable start(ProbeTarget target, InetSocketAddress address, Consumer<ProbeOutcome> receiver) {
             return sockets.start(target, address, outcome -> guard(() -> receiver.accept(outcome)));
         }
     }

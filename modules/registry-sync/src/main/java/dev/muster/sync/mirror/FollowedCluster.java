@@ -60,7 +60,7 @@ final class FollowedCluster {
         CompletableFuture<List<ServiceSummary>> running = listing;
         if (running != null && running.isDone()) {
             listing = null;
-            listingFailure = Failures.of(running);
+            listingFailure = CallFailures.of(running);
             if (listingFailure.isEmpty()) {
                 listedAt = now;
                 accept(running.join(), changed);
@@ -138,7 +138,7 @@ final class FollowedCluster {
     }
 
     boolean isDenied(ServiceName service) {
-        return problem(service).filter(Failures::isDenial).isPresent();
+        return problem(service).filter(CallFailures::isDenial).isPresent();
     }
 
     /** Selects the instances of a service that take requests, or their copies. */

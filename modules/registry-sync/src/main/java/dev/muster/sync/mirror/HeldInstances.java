@@ -70,7 +70,7 @@ final class HeldInstances {
         for (var all = searches.entrySet().iterator(); all.hasNext(); ) {
             var search = all.next();
             if (search.getValue().isDone()) {
-                if (Failures.of(search.getValue()).isEmpty()) {
+                if (CallFailures.of(search.getValue()).isEmpty()) {
                     found.put(search.getKey(), search.getValue().join());
                     changed.accept(search.getKey());
                 }

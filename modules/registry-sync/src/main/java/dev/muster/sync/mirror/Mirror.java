@@ -114,7 +114,7 @@ public final class Mirror {
         isInformed = isInformed
                 || local.follower()
                         .hasReportedAll(view ->
-                                view.problem().filter(Failures::isRefusal).isPresent());
+                                view.problem().filter(CallFailures::isRefusal).isPresent());
         boolean isNew = tenure.poll(now, isInformed);
         if (isActive != tenure.term().getAsBoolean()) {
             isActive = !isActive;

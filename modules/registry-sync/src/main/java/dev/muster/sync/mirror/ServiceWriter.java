@@ -108,7 +108,7 @@ final class ServiceWriter {
                 left--;
                 compare(service, now);
             } else {
-                local.problem(service).filter(Failures::isRefusal).ifPresent(refusal -> refused(service, refusal, now));
+                local.problem(service).filter(CallFailures::isRefusal).ifPresent(refusal -> refused(service, refusal, now));
             }
         }
     }
@@ -141,11 +141,11 @@ final class ServiceWriter {
     }
 
     private void finish(ServiceName service, CompletableFuture<Position> write, long now) {
-        Optional<MusterException> failure = Failures.of(write);
+        Optional<MusterException> failure = CallFailures.of(write);
         if (failure.isEmpty()) {
             refusals.remove(service);
             resting.put(service, later -> shows(service, write.join()));
-        } else if (Failures.isRefusal(failure.get())) {
+        } else if (CallFailures.isRefusal(failure.get())) {
             refused(service, failure.get(), now);
         } else {
             resting.put(service, later -> later >= now + RETRY_MILLIS);

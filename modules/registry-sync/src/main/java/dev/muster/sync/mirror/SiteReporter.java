@@ -122,7 +122,7 @@ final class SiteReporter {
         if (source.hasInheritedContact(now)) {
             return Optional.empty();
         }
-        boolean isRefusal = failure.filter(Failures::isRefusal).isPresent()
+        boolean isRefusal = failure.filter(CallFailures::isRefusal).isPresent()
                 || described.filter(SiteFailure::isRejection).isPresent();
         Outage current = outage;
         if (current == null || (isRefusal && !current.isRefusal())) {

@@ -289,7 +289,7 @@ final class Source {
 
     private static Optional<String> refusal(String subject, FollowedCluster cluster, ServiceName service) {
         return cluster.problem(service)
-                .filter(Failures::isRefusal)
+                .filter(CallFailures::isRefusal)
                 .map(refusal -> subject + " does not send " + service + ": " + refusal.detail());
     }
 }

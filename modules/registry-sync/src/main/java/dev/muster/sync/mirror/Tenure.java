@@ -59,7 +59,7 @@ final class Tenure {
         // Without these lists this process would keep the lock, and could not even report that.
         Optional<MusterException> denial = Stream.of(MirrorLeases.SERVICE, SiteReporter.REPORTS, Failovers.REPORTS)
                 .flatMap(service -> local.problem(service).stream())
-                .filter(Failures::isDenial)
+                .filter(CallFailures::isDenial)
                 .findFirst();
         if (denial.isPresent()) {
             throw denial.get();
@@ -88,10 +88,10 @@ final class Tenure {
     }
 
     private boolean accept(CompletableFuture<MusterLock> done) {
-        Optional<MusterException> failure = Failures.of(done);
+        Optional<MusterException> failure = CallFailures.of(done);
         if (failure.isEmpty()) {
             lock = done.join();
-        } else if (Failures.isRefusal(failure.get()) && failure.get().reason() != MusterException.Reason.LIMIT) {
+        } else if (CallFailures.isRefusal(failure.get()) && failure.get().reason() != MusterException.Reason.LIMIT) {
             throw failure.get();
         }
         return failure.isEmpty();

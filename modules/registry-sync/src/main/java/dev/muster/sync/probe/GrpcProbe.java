@@ -34,11 +34,11 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
 
     private static final int MAX_RESPONSE_BYTES = 1_024;
 
-    private final Target target;
-    private final Connection connection;
+    private final ProbeTarget target;
+    private final ProbeConnection connection;
     private final ByteBuffer response = ByteBuffer.allocate(MAX_RESPONSE_BYTES);
 
-    GrpcProbe(Target target, Connection connection) {
+    GrpcProbe(ProbeTarget target, ProbeConnection connection) {
         this.target = target;
         this.connection = connection;
     }
@@ -58,7 +58,7 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
                 .path("/grpc.health.v1.Health/Check")
                 .add("content-type", "application/grpc")
                 .add("te", "trailers")
-                .add("user-agent", Connection.USER_AGENT);
+                .add("user-agent", ProbeConnection.USER_AGENT);
         byte[] request = StringValue.of(target.check().service()).toByteArray();
         ByteBuf message =
                 context.alloc().buffer().writeByte(0).writeInt(request.length).writeBytes(request);
@@ -86,19 +86,19 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
         }
     }
 
-    private Outcome outcome(@Nullable CharSequence status) throws InvalidProtocolBufferException {
+    private ProbeOutcome outcome(@Nullable CharSequence status) throws InvalidProtocolBufferException {
         if (status != null && !"0".contentEquals(status)) {
-            return new Outcome.Failed(CheckProblem.NOT_SERVING);
+            return new ProbeOutcome.Failed(CheckProblem.NOT_SERVING);
         }
         response.flip();
         if (status == null
                 || response.remaining() < PREFIX_BYTES
                 || response.get() != 0
                 || response.getInt() != response.remaining()) {
-            return new Outcome.Failed(CheckProblem.BAD_ANSWER);
+            return new ProbeOutcome.Failed(CheckProblem.BAD_ANSWER);
         }
         return Int32Value.parseFrom(response).getValue() == SERVING
-                ? Outcome.PASSED
-                : new Outcome.Failed(CheckProblem.NOT_SERVING);
+                ? ProbeOutcome.PASSED
+                : new ProbeOutcome.Failed(CheckProblem.NOT_SERVING);
     }
 }

@@ -21,13 +21,13 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     /** The target may finish its response, because many servers log an error if they cannot. */
     private static final long LINGER_MILLIS = 100;
 
-    private final Target target;
-    private final Connection connection;
+    private final ProbeTarget target;
+    private final ProbeConnection connection;
     private final StringBuilder line = new StringBuilder(KEPT_CHARS);
     private boolean isInInterimResponse;
     private @Nullable Future<?> lingering;
 
-    HttpProbe(Target target, Connection connection) {
+    HttpProbe(ProbeTarget target, ProbeConnection connection) {
         super(ByteBuf.class);
         this.target = target;
         this.connection = connection;
@@ -36,7 +36,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         String request = "GET " + target.check().path() + " HTTP/1.1\r\nHost: " + target.authority()
-                + "\r\nUser-Agent: " + Connection.USER_AGENT + "\r\nAccept: */*\r\nConnection: close\r\n\r\n";
+                + "\r\nUser-Agent: " + ProbeConnection.USER_AGENT + "\r\nAccept: */*\r\nConnection: close\r\n\r\n";
         var unused = context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), request));
     }
 
@@ -66,9 +66,9 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         String status = statusLine.group(1);
         isInInterimResponse = status.startsWith("1");
         if (!isInInterimResponse) {
-            Outcome outcome = status.startsWith("2")
-                    ? Outcome.PASSED
-                    : new Outcome.Failed(CheckProblem.http(Integer.parseInt(status)));
+            ProbeOutcome outcome = status.startsWith("2")
+                    ? ProbeOutcome.PASSED
+                    : new ProbeOutcome.Failed(CheckProblem.http(Integer.parseInt(status)));
             connection.answered(outcome);
             lingering =
                     context.executor().schedule(() -> connection.end(outcome), LINGER_MILLIS, TimeUnit.MILLISECONDS);

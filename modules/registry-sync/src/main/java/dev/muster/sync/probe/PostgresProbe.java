@@ -14,9 +14,9 @@ final class PostgresProbe extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int REQUEST_BYTES = 8;
     private static final int SSL_REQUEST = 80_877_103;
 
-    private final Connection connection;
+    private final ProbeConnection connection;
 
-    PostgresProbe(Connection connection) {
+    PostgresProbe(ProbeConnection connection) {
         super(ByteBuf.class);
         this.connection = connection;
     }
@@ -31,7 +31,7 @@ final class PostgresProbe extends SimpleChannelInboundHandler<ByteBuf> {
     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
         byte answer = bytes.readByte();
         if ((answer == 'S' || answer == 'N') && !bytes.isReadable()) {
-            connection.end(Outcome.PASSED);
+            connection.end(ProbeOutcome.PASSED);
         } else {
             connection.fail(answer == 'E' ? CheckProblem.NOT_SERVING : CheckProblem.BAD_ANSWER);
         }

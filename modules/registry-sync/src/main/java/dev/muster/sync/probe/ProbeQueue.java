@@ -38,7 +38,7 @@ public final class ProbeQueue {
     private static final long PAUSE_MILLIS = 2_000;
 
     private static final long LATE_MILLIS = 10_000;
-    private static final Outcome PAUSED = new Outcome.Unknown("this process has not run for more than 2 s");
+    private static final ProbeOutcome PAUSED = new ProbeOutcome.Unknown("this process has not run for more than 2 s");
 
     private final Transport transport;
     private final AllowList allowed;
@@ -51,24 +51,24 @@ public final class ProbeQueue {
     private int runningDown;
     private long lastTick;
     private int pauses;
-    private @Nullable Target late;
+    private @Nullable ProbeTarget late;
 
     private final class Probe {
-        final Target target;
+        final ProbeTarget target;
         final boolean isDown;
-        final Consumer<Outcome> receiver;
+        final Consumer<ProbeOutcome> receiver;
         final long submitted = clock.getAsLong();
         int pausesBefore = pauses;
         long countedMillis;
         Runnable expiry = () -> {};
 
-        Probe(Target target, boolean isDown, Consumer<Outcome> receiver) {
+        Probe(ProbeTarget target, boolean isDown, Consumer<ProbeOutcome> receiver) {
             this.target = target;
             this.isDown = isDown;
             this.receiver = receiver;
         }
 
-        void end(Outcome outcome) {
+        void end(ProbeOutcome outcome) {
             if (running.remove(this) && isDown) {
                 runningDown--;
             }
@@ -86,7 +86,7 @@ public final class ProbeQueue {
     }
 
     /** Adds a probe. Targets that are down get at most half of the connections, so that they cannot delay the others. */
-    public void submit(Target target, boolean isDown, Consumer<Outcome> receiver) {
+    public void submit(ProbeTarget target, boolean isDown, Consumer<ProbeOutcome> receiver) {
         Probe probe = new Probe(target, isDown, receiver);
         String host = target.endpoint().host();
         if (InetAddresses.isInetAddress(host)) {
@@ -112,7 +112,7 @@ public final class ProbeQueue {
                 return;
             }
         }
-        probe.end(new Outcome.Failed(addresses.isEmpty() ? CheckProblem.UNKNOWN_NAME : CheckProblem.NOT_ALLOWED));
+        probe.end(new ProbeOutcome.Failed(addresses.isEmpty() ? CheckProblem.UNKNOWN_NAME : CheckProblem.NOT_ALLOWED));
     }
 
     /** Ends and starts probes. */

@@ -75,9 +75,9 @@ public final class SocketTransport implements Transport, AutoCloseable {
     }
 
     @Override
-    public Runnable start(Target target, InetSocketAddress address, Consumer<Outcome> receiver) {
+    public Runnable start(ProbeTarget target, InetSocketAddress address, Consumer<ProbeOutcome> receiver) {
         // Connections that close() ends say nothing about their targets.
-        Connection connection = new Connection(target, tls, outcome -> {
+        ProbeConnection connection = new ProbeConnection(target, tls, outcome -> {
             if (!loop.isShuttingDown()) {
                 receiver.accept(outcome);
             }

@@ -30,7 +30,7 @@ final class TargetTls {
         this.authorities = List.copyOf(authorities);
     }
 
-    SslHandler newHandler(Target target, ByteBufAllocator allocator) throws SSLException {
+    SslHandler newHandler(ProbeTarget target, ByteBufAllocator allocator) throws SSLException {
         Use use = new Use(target.check().verify(), target.check().kind() == Check.Kind.GRPC);
         SslContext context = contexts.get(use);
         if (context == null) {

@@ -12,5 +12,5 @@ public interface Transport {
     void resolve(String name, Consumer<List<InetAddress>> receiver);
 
     /** Probes exactly this address. Returns an action that ends the probe because its time is over. */
-    Runnable start(Target target, InetSocketAddress address, Consumer<Outcome> receiver);
+    Runnable start(ProbeTarget target, InetSocketAddress address, Consumer<ProbeOutcome> receiver);
 }

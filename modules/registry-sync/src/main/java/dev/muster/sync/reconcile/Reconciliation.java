@@ -28,14 +28,14 @@ public final class Reconciliation {
             Set.of(Reason.CONFLICT, Reason.FENCED, Reason.NOT_FOUND, Reason.UNKNOWN_OUTCOME, Reason.UNAVAILABLE);
 
     private final Reconciler reconciler;
-    private final Catalog catalog;
+    private final CatalogReader catalog;
     private final Consumer<List<Change>> writer;
 
     private int confirmed;
     private boolean inDoubt;
 
     /** {@code writer} executes one batch, like {@link MusterClient#writeAllDirect}. */
-    public Reconciliation(Reconciler reconciler, Catalog catalog, Consumer<List<Change>> writer) {
+    public Reconciliation(Reconciler reconciler, CatalogReader catalog, Consumer<List<Change>> writer) {
         this.reconciler = reconciler;
         this.catalog = catalog;
         this.writer = writer;

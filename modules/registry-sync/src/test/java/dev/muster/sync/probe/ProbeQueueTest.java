@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class ProbeQueueTest {
     private final List<InetSocketAddress> connections = new ArrayList<>();
     private final List<Consumer<List<InetAddress>>> questions = new ArrayList<>();
-    private final List<Outcome> outcomes = new ArrayList<>();
+    private final List<ProbeOutcome> outcomes = new ArrayList<>();
     private long now;
     private final ProbeQueue queue = new ProbeQueue(
             new Transport() {
@@ -31,9 +31,9 @@ final class ProbeQueueTest {
                 }
 
                 @Override
-                public Runnable start(Target target, InetSocketAddress address, Consumer<Outcome> receiver) {
+                public Runnable start(ProbeTarget target, InetSocketAddress address, Consumer<ProbeOutcome> receiver) {
                     connections.add(address);
-                    return () -> receiver.accept(new Outcome.Failed(CheckProblem.TIMEOUT));
+                    return () -> receiver.accept(new ProbeOutcome.Failed(CheckProblem.TIMEOUT));
                 }
             },
             AllowList.parse(List.of("127.0.0.1:*")),
@@ -41,7 +41,7 @@ final class ProbeQueueTest {
     private final Check check = Check.of(Map.of("tcp", "a"));
 
     private void submit(String host, int port, boolean isDown) {
-        queue.submit(new Target(check, new Endpoint("a", "tcp", host, port)), isDown, outcomes::add);
+        queue.submit(new ProbeTarget(check, new Endpoint("a", "tcp", host, port)), isDown, outcomes::add);
     }
 
     private void tick(int times, long millis) {
@@ -70,7 +70,7 @@ final class ProbeQueueTest {
         assertThat(connections).containsExactly(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), 80));
         assertThat(outcomes)
                 .containsExactly(
-                        new Outcome.Failed(CheckProblem.NOT_ALLOWED), new Outcome.Failed(CheckProblem.UNKNOWN_NAME));
+                        new ProbeOutcome.Failed(CheckProblem.NOT_ALLOWED), new ProbeOutcome.Failed(CheckProblem.UNKNOWN_NAME));
     }
 
     @Test
@@ -107,6 +107,6 @@ final class ProbeQueueTest {
 
         tick(1, 5_000);
         tick(20, 100);
-        assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unknown.class);
+        assertThat(outcomes).singleElement().isInstanceOf(ProbeOutcome.Unknown.class);
     }
 }

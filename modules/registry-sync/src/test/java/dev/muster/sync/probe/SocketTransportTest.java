@@ -54,16 +54,16 @@ final class SocketTransportTest {
     /** The name is never resolved. */
     private CompletableFuture<String> start(String protocol, String host, int port, Map<String, String> check)
             throws Exception {
-        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        Target target = new Target(Check.of(check), new Endpoint("a", protocol, host, port));
+        CompletableFuture<ProbeOutcome> outcome = new CompletableFuture<>();
+        ProbeTarget target = new ProbeTarget(Check.of(check), new Endpoint("a", protocol, host, port));
         expiry = transport
                 .thread()
                 .submit(() -> transport.start(
                         target, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), outcome::complete))
                 .get();
-        return outcome.thenApply(end -> end instanceof Outcome.Failed failed
+        return outcome.thenApply(end -> end instanceof ProbeOutcome.Failed failed
                 ? failed.problem().text()
-                : end.equals(Outcome.PASSED) ? "passed" : end.toString());
+                : end.equals(ProbeOutcome.PASSED) ? "passed" : end.toString());
     }
 
     private String probe(String protocol, int port, Map<String, String> check) throws Exception {

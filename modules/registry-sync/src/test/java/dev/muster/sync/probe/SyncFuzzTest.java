@@ -74,15 +74,15 @@ final class SyncFuzzTest implements FuzzTarget {
     }
 
     private static Parser probe(String kind, String protocol) {
-        Target target = new Target(Check.of(Map.of(kind, "main")), new Endpoint("main", protocol, "target", 80));
+        ProbeTarget target = new ProbeTarget(Check.of(Map.of(kind, "main")), new Endpoint("main", protocol, "target", 80));
         return Parser.ofBytes(protocol, response -> passes(target, response)).upTo(RESPONSE_BYTES);
     }
 
     /** A probe has exactly one outcome, and the target cannot make it unknown. */
-    private static boolean passes(Target target, byte[] response) throws Exception {
-        List<Outcome> outcomes = new ArrayList<>();
+    private static boolean passes(ProbeTarget target, byte[] response) throws Exception {
+        List<ProbeOutcome> outcomes = new ArrayList<>();
         EmbeddedChannel channel = new EmbeddedChannel(false, false);
-        new Connection(target, new TargetTls(List.of()), outcomes::add).addHandlers(channel.pipeline());
+        new ProbeConnection(target, new TargetTls(List.of()), outcomes::add).addHandlers(channel.pipeline());
         channel.register();
         if (response.length > 0) {
             channel.writeInbound(Unpooled.wrappedBuffer(response));
@@ -90,8 +90,8 @@ final class SyncFuzzTest implements FuzzTarget {
         channel.unsafe().closeForcibly();
         channel.pipeline().fireChannelInactive();
         channel.finishAndReleaseAll();
-        assertThat(outcomes).singleElement().isNotInstanceOf(Outcome.Unknown.class);
-        return outcomes.contains(Outcome.PASSED);
+        assertThat(outcomes).singleElement().isNotInstanceOf(ProbeOutcome.Unknown.class);
+        return outcomes.contains(ProbeOutcome.PASSED);
     }
 
     private static boolean readInstances(byte[] bytes) {

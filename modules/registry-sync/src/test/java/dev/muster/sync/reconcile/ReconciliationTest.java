@@ -152,7 +152,7 @@ final class ReconciliationTest {
         InstanceFiles files = new InstanceFiles("default");
         files.add("file", new ByteArrayInputStream(("owner: " + name + "\ninstances: " + items).getBytes(UTF_8)));
         return new Reconciliation(
-                files.reconciler(Set.of(Permit.PRUNE, Permit.PRUNE_MOST)), new Catalog(CLIENT), writer);
+                files.reconciler(Set.of(Permit.PRUNE, Permit.PRUNE_MOST)), new CatalogReader(CLIENT), writer);
     }
 
     private List<ServiceInstance> listed() {

@@ -51,7 +51,7 @@ final class ClusterIdentityCheck {
         if (header.getEpochId() == 0) {
             return true;
         }
-        if (!home.get().admits(address, Epoch.of(clusterId, header))) {
+        if (!home.get().admits(address, ClusterLineage.of(clusterId, header))) {
             admittedNodes.remove(address);
             refusedNodes.retainAll(nodePool.addresses());
             refusedNodes.add(address);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.connection;
 
-import dev.muster.client.internal.connection.Epoch.Origin;
+import dev.muster.client.internal.connection.ClusterLineage.Origin;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.v1.ClusterGrpc;
@@ -36,7 +36,7 @@ public final class ClusterSurvey {
             .build();
 
     /** A node that is ready, and its cluster. */
-    record ServingNode(String address, Epoch epoch) {}
+    record ServingNode(String address, ClusterLineage epoch) {}
 
     private final EventLoop loop;
     private final UnaryCalls calls;
@@ -65,8 +65,8 @@ public final class ClusterSurvey {
     }
 
     /** Returns the epoch of a node that has sent this cluster id and this header, with its origin if the node tells it. */
-    CompletableFuture<Epoch> epoch(String address, String clusterId, Header header) {
-        Epoch epoch = Epoch.of(clusterId, header);
+    CompletableFuture<ClusterLineage> epoch(String address, String clusterId, Header header) {
+        ClusterLineage epoch = ClusterLineage.of(clusterId, header);
         if (!epoch.isRestored()) {
             return CompletableFuture.completedFuture(epoch);
         }

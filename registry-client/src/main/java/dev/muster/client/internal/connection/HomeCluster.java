@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>All nodes report another cluster. The client then accepts any cluster that was not replaced.
  *   <li>The streams have failed for {@link #OUTAGE_TIMEOUT}, no node of the cluster is ready, and another cluster proves to be its
- *       successor ({@link Epoch#whyNoSuccessorOf}). This needs no answer from nodes that are gone.
+ *       successor ({@link ClusterLineage#whyNoSuccessorOf}). This needs no answer from nodes that are gone.
  * </ul>
  *
  * <p>The client never returns to a cluster that it knows as replaced: one that it has left for a later restore, an ancestor of its
@@ -68,7 +68,7 @@ public final class HomeCluster {
     private final ReplacedClusters replaced = new ReplacedClusters();
 
     /** The cluster of the client, or the last one that it has used. */
-    private Epoch epoch = Epoch.NONE;
+    private ClusterLineage epoch = ClusterLineage.NONE;
     /** Whether the streams accept only the cluster of {@link #epoch}. */
     private boolean bound;
     /** Null while the streams work. */
@@ -115,24 +115,24 @@ public final class HomeCluster {
 
     /** Returns whether the client may use an answer to a unary call. The listeners may be called before this method returns. */
     public boolean admits(Header answer) {
-        return admits(Epoch.of("", answer));
+        return admits(ClusterLineage.of("", answer));
     }
 
     /** Like {@link #admits(Header)}. Asks the node for the origin of a restore that the client has not met before. */
-    boolean admits(String address, Epoch answering) {
+    boolean admits(String address, ClusterLineage answering) {
         long before = epoch.id();
         boolean admitted = admits(answering);
         if (epoch.id() != before && epoch.isRestored()) {
             Futures.whenDone(survey.servingNodes(List.of(address)), (nodes, never) -> {
                 if (nodes != null) {
-                    nodes.forEach(node -> learnOrigin(node.epoch(), Epoch.NONE));
+                    nodes.forEach(node -> learnOrigin(node.epoch(), ClusterLineage.NONE));
                 }
             });
         }
         return admitted;
     }
 
-    private boolean admits(Epoch answering) {
+    private boolean admits(ClusterLineage answering) {
         if (answering.id() == epoch.id()) {
             return true;
         }
@@ -153,7 +153,7 @@ public final class HomeCluster {
 
     /** Checks the answer to a hello. Returns the error with which the stream has to end; empty if it has reached the cluster. */
     public Optional<Error> greeted(String address, String clusterId, Header header) {
-        Epoch greeting = Epoch.of(clusterId, header);
+        ClusterLineage greeting = ClusterLineage.of(clusterId, header);
         if (bound ? !id().equals(clusterId) : !mayBind(greeting)) {
             String expected = bound ? id() : "one that no restore has replaced";
             return Optional.of(ErrorMapper.error(
@@ -164,7 +164,7 @@ public final class HomeCluster {
             // The node waits for the first leader of a new cluster, which has no id yet.
             return Optional.empty();
         }
-        Epoch previous = epoch;
+        ClusterLineage previous = epoch;
         if (!bound) {
             adopt(greeting);
             bound = true;
@@ -179,11 +179,11 @@ public final class HomeCluster {
     }
 
     /** Until a stream has named the cluster of an answer, a lower epoch may be its origin. */
-    private boolean mayBind(Epoch greeting) {
+    private boolean mayBind(ClusterLineage greeting) {
         return !isReplaced(greeting) && !(epoch.clusterId().isEmpty() && epoch.isAbove(greeting));
     }
 
-    private void learnOrigin(@Nullable Epoch known, Epoch previous) {
+    private void learnOrigin(@Nullable ClusterLineage known, ClusterLineage previous) {
         if (known != null && known.origin() != null && known.id() == epoch.id()) {
             epoch = known;
             recordReplacement(previous);
@@ -225,7 +225,7 @@ public final class HomeCluster {
         return current.foreignNodes.containsAll(nodePool.addresses());
     }
 
-    private boolean isReplaced(Epoch other) {
+    private boolean isReplaced(ClusterLineage other) {
         return replaced.contains(other) || epoch.isLaterByClockThan(other) || epoch.isLaterRestoreOf(other);
     }
 
@@ -237,7 +237,7 @@ public final class HomeCluster {
         nodes.stream()
                 .filter(node -> !isReplaced(node.epoch()))
                 .filter(node -> isSuccessor(node) || isAllForeign(current))
-                .max(Comparator.comparing(this::isSuccessor).thenComparing(ServingNode::epoch, Epoch.BY_AGE))
+                .max(Comparator.comparing(this::isSuccessor).thenComparing(ServingNode::epoch, ClusterLineage.BY_AGE))
                 .ifPresentOrElse(this::follow, () -> report(current, nodes.get(0)));
     }
 
@@ -252,14 +252,14 @@ public final class HomeCluster {
         leave(reason, true);
     }
 
-    private void adopt(Epoch next) {
-        Epoch previous = epoch;
+    private void adopt(ClusterLineage next) {
+        ClusterLineage previous = epoch;
         epoch = next;
         recordReplacement(previous);
     }
 
     /** A cluster that was left for an empty one, or for another installation, may come back. */
-    private void recordReplacement(Epoch previous) {
+    private void recordReplacement(ClusterLineage previous) {
         if (epoch.id() != previous.id() && (epoch.isAbove(previous) || epoch.isLaterRestoreOf(previous))) {
             replaced.add(previous);
         }

@@ -15,7 +15,7 @@ final class ReplacedClusters {
     private final Set<String> clusterIds = new LinkedHashSet<>();
     private final Set<Long> epochIds = new LinkedHashSet<>();
 
-    void add(Epoch epoch) {
+    void add(ClusterLineage epoch) {
         if (epoch.id() != 0) {
             remember(epochIds, epoch.id());
         }
@@ -24,11 +24,11 @@ final class ReplacedClusters {
         }
     }
 
-    void addAncestorsOf(Epoch epoch) {
+    void addAncestorsOf(ClusterLineage epoch) {
         epoch.ancestors().forEach(ancestor -> remember(clusterIds, ancestor));
     }
 
-    boolean contains(Epoch epoch) {
+    boolean contains(ClusterLineage epoch) {
         return epochIds.contains(epoch.id()) || clusterIds.contains(epoch.clusterId());
     }
 

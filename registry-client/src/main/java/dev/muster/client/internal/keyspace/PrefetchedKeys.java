@@ -11,7 +11,7 @@ import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.session.PendingWrite;
-import dev.muster.client.internal.session.Session;
+import dev.muster.client.internal.session.ClientSession;
 import dev.muster.client.internal.session.SessionListener;
 import dev.muster.v1.Result;
 import java.time.Duration;
@@ -52,7 +52,7 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
     private final String name;
     private final EventLoop loop;
     private final BlockingCalls blocking;
-    private final Session session;
+    private final ClientSession session;
     private final Duration timeout;
     private final Consumer<PrefetchedKeys> onClose;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -72,7 +72,7 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
             String name,
             EventLoop loop,
             BlockingCalls blocking,
-            Session session,
+            ClientSession session,
             Duration timeout,
             Consumer<PrefetchedKeys> onClose) {
         this.name = name;

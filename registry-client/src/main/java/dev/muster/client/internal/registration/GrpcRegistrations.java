@@ -10,7 +10,7 @@ import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
-import dev.muster.client.internal.session.Session;
+import dev.muster.client.internal.session.ClientSession;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +24,7 @@ public final class GrpcRegistrations {
     private final ClientOptions options;
     private final EventLoop loop;
     private final BlockingCalls blocking;
-    private final Session session;
+    private final ClientSession session;
     private final RandomGenerator random;
     private final Executor callbacks;
     private final ConcurrentMap<InstanceKey, Entry> registrations = new ConcurrentHashMap<>();
@@ -40,7 +40,7 @@ public final class GrpcRegistrations {
             ClientOptions options,
             EventLoop loop,
             BlockingCalls blocking,
-            Session session,
+            ClientSession session,
             RandomGenerator random,
             Executor callbacks) {
         this.options = options;

@@ -22,7 +22,7 @@ import dev.muster.client.internal.registration.DesiredInstance.Content;
 import dev.muster.client.internal.registration.DesiredInstance.PendingUpdate;
 import dev.muster.client.internal.session.HistoryId;
 import dev.muster.client.internal.session.PendingWrite;
-import dev.muster.client.internal.session.Session;
+import dev.muster.client.internal.session.ClientSession;
 import dev.muster.client.internal.session.SessionListener;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.ReplacedInstance;
@@ -59,7 +59,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
     private final InstanceKey key;
     private final EventLoop loop;
     private final BlockingCalls blocking;
-    private final Session session;
+    private final ClientSession session;
     private final ClientOptions options;
     private final Backoff backoff;
     private final Consumer<MaintainedRegistration> onEnd;
@@ -87,7 +87,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
             Claim claim,
             EventLoop loop,
             BlockingCalls blocking,
-            Session session,
+            ClientSession session,
             ClientOptions options,
             Backoff backoff,
             Executor callbacks,

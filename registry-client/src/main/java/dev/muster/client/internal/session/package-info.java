@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The session: all its writes, keep-alives and linearizable lookups use one stream. Start with {@link
- * dev.muster.client.internal.session.Session}.
+ * dev.muster.client.internal.session.ClientSession}.
  *
  * <pre>
  * IDLE --- a write ---> CONNECTING --- hello ---> OPEN

@@ -310,7 +310,7 @@ class SessionNodesTest {
         muster.startWrite("w");
         FakeSession first = node.nextSession();
         first.hello();
-        muster.loop.advance(Session.MAX_HELLO_TIMEOUT);
+        muster.loop.advance(ClientSession.MAX_HELLO_TIMEOUT);
 
         other.nextSession().answerHello(11);
         done(first.ended);

@@ -70,7 +70,7 @@ public final class FieldNames {
             for (FieldDescriptor field : type.getFields()) {
                 names.put(
                         field.getName(),
-                        JsonFields.isInlined(field) ? "" : JsonField.of(field).name());
+                        MessageFields.isInlined(field) ? "" : JsonField.of(field).name());
             }
         }
         file.getDependencies().forEach(used -> add(used, names));

@@ -46,13 +46,13 @@ public final class JsonSchema {
     public Map<String, JsonObject> request(Descriptor type) {
         addToRequests(type);
         Map<String, JsonObject> schemas = new LinkedHashMap<>();
-        JsonFields.of(type).forEach((name, field) -> schemas.put(name, limited(field)));
+        MessageFields.of(type).forEach((name, field) -> schemas.put(name, limited(field)));
         return schemas;
     }
 
     /** Returns the names of the fields that a request has to contain. */
     public static Set<String> required(Descriptor request) {
-        return JsonFields.of(request).entrySet().stream()
+        return MessageFields.of(request).entrySet().stream()
                 .filter(field -> FieldLimits.isRequired(field.getValue().field()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
@@ -72,7 +72,7 @@ public final class JsonSchema {
 
     /** A request may omit fields that the registry always sends. */
     private void addToRequests(Descriptor type) {
-        for (JsonField field : JsonFields.of(type).values()) {
+        for (JsonField field : MessageFields.of(type).values()) {
             if (field.kind() == JsonField.Kind.OBJECT
                     && inRequests.add(field.field().getMessageType().getName())) {
                 addToRequests(field.field().getMessageType());
@@ -82,13 +82,13 @@ public final class JsonSchema {
 
     private JsonObject properties(Descriptor type) {
         JsonObject properties = new JsonObject();
-        JsonFields.of(type).forEach((name, field) -> properties.add(name, limited(field)));
+        MessageFields.of(type).forEach((name, field) -> properties.add(name, limited(field)));
         return properties;
     }
 
     private static JsonArray names(Descriptor type, Predicate<JsonField> filter) {
         JsonArray names = new JsonArray();
-        JsonFields.of(type).forEach((name, field) -> {
+        MessageFields.of(type).forEach((name, field) -> {
             if (filter.test(field)) {
                 names.add(name);
             }

@@ -68,7 +68,7 @@ public final class MessageReader {
     }
 
     private static void read(String path, JsonObject object, Message.Builder message, String... others) {
-        Map<String, JsonField> fields = JsonFields.of(message.getDescriptorForType());
+        Map<String, JsonField> fields = MessageFields.of(message.getDescriptorForType());
         for (Map.Entry<String, JsonElement> entry : object.entrySet()) {
             String name = path + entry.getKey();
             JsonField field = fields.get(entry.getKey());

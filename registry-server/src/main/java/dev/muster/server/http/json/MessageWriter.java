@@ -76,7 +76,7 @@ public final class MessageWriter {
 
     private static void write(Message message, JsonWriter json, Consumer<JsonField> afterField) throws IOException {
         json.beginObject();
-        for (JsonField field : JsonFields.of(message.getDescriptorForType()).values()) {
+        for (JsonField field : MessageFields.of(message.getDescriptorForType()).values()) {
             Message owner = field.owner(message);
             if (owner != null && isPresent(field, owner)) {
                 json.name(field.name());

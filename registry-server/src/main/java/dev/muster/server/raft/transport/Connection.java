@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A socket that transfers frames. The side that connects first sends eight bytes that name the protocol. A frame consists
- * of the number of bytes that follow (4 bytes, big-endian), its {@link Kind} (1 byte) and its message.
+ * of the number of bytes that follow (4 bytes, big-endian), its {@link FrameKind} (1 byte) and its message.
  *
  * <p>Only one thread may read; writing is thread-safe.
  */
@@ -106,7 +106,7 @@ final class Connection implements Closeable {
             throw new IOException("a frame of " + length + " bytes; 1 to " + MAX_FRAME_BYTES + " are allowed");
         }
         byte code = in.readByte();
-        Kind kind = Kind.of(code);
+        FrameKind kind = FrameKind.of(code);
         if (kind == null) {
             throw new IOException("a frame of unknown kind " + code);
         }
@@ -118,7 +118,7 @@ final class Connection implements Closeable {
         return new Frame(kind, UnsafeByteOperations.unsafeWrap(message));
     }
 
-    void write(Kind kind, MessageLite message) throws IOException {
+    void write(FrameKind kind, MessageLite message) throws IOException {
         int size = message.getSerializedSize();
         byte[] frame = frame(kind, size);
         CodedOutputStream coded = CodedOutputStream.newInstance(frame, HEADER_BYTES, size);
@@ -128,7 +128,7 @@ final class Connection implements Closeable {
     }
 
     void refuse(String why) throws IOException {
-        write(new Frame(Kind.REFUSAL, ByteString.copyFromUtf8(why)));
+        write(new Frame(FrameKind.REFUSAL, ByteString.copyFromUtf8(why)));
     }
 
     void write(Frame content) throws IOException {
@@ -137,7 +137,7 @@ final class Connection implements Closeable {
         write(frame);
     }
 
-    private static byte[] frame(Kind kind, int size) throws IOException {
+    private static byte[] frame(FrameKind kind, int size) throws IOException {
         if (size >= MAX_FRAME_BYTES) {
             throw new IOException("a message of " + size + " bytes; less than " + MAX_FRAME_BYTES + " are allowed");
         }

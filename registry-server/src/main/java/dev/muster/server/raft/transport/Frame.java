@@ -10,12 +10,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 /**
  * A serialized message. Immutable.
  *
- * @param bytes the serialized message; a text in UTF-8 if the kind is {@link Kind#REFUSAL}
+ * @param bytes the serialized message; a text in UTF-8 if the kind is {@link FrameKind#REFUSAL}
  */
-public record Frame(Kind kind, ByteString bytes) {
+public record Frame(FrameKind kind, ByteString bytes) {
 
     /** A ping that asks for the health of the node. */
-    static final Frame HEALTH_PING = new Frame(Kind.REFUSAL, ByteString.copyFromUtf8("health"));
+    static final Frame HEALTH_PING = new Frame(FrameKind.REFUSAL, ByteString.copyFromUtf8("health"));
     /**
      * Parses the message. Its byte strings share the memory of the frame.
      *

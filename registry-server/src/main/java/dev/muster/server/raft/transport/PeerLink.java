@@ -50,7 +50,7 @@ public final class PeerLink implements Closeable {
      * @throws RefusedException if the peer refuses the request
      * @throws IOException if there is no reply; the outcome is unknown
      */
-    public <R extends MessageLite> R call(Kind kind, MessageLite request, Parser<R> replies) throws IOException {
+    public <R extends MessageLite> R call(FrameKind kind, MessageLite request, Parser<R> replies) throws IOException {
         Connection current = connected();
         Frame reply;
         try {
@@ -67,7 +67,7 @@ public final class PeerLink implements Closeable {
             hangUp();
             throw e;
         }
-        if (reply.kind() == Kind.REFUSAL) {
+        if (reply.kind() == FrameKind.REFUSAL) {
             throw new RefusedException(reply.bytes().toStringUtf8());
         }
         hangUp();
@@ -84,7 +84,7 @@ public final class PeerLink implements Closeable {
             if (reply == null) {
                 throw new EOFException("the peer at " + address + " ended the connection");
             }
-            return reply.kind() == Kind.HEALTH ? Optional.of(reply.bytes().toByteArray()) : Optional.empty();
+            return reply.kind() == FrameKind.HEALTH ? Optional.of(reply.bytes().toByteArray()) : Optional.empty();
         } catch (IOException | RuntimeException e) {
             hangUp();
             throw e;

@@ -135,8 +135,8 @@ public final class PeerServer implements Closeable {
 
     private void answer(Connection connection, Frame request) throws IOException {
         Supplier<byte[]> current = health;
-        if (current != null && request.kind() == Kind.REFUSAL && request.equals(Frame.HEALTH_PING)) {
-            connection.write(new Frame(Kind.HEALTH, ByteString.copyFrom(current.get())));
+        if (current != null && request.kind() == FrameKind.REFUSAL && request.equals(Frame.HEALTH_PING)) {
+            connection.write(new Frame(FrameKind.HEALTH, ByteString.copyFrom(current.get())));
             return;
         }
         CompletableFuture<? extends MessageLite> reply;
@@ -149,7 +149,7 @@ public final class PeerServer implements Closeable {
     }
 
     private static void write(
-            Connection connection, Kind kind, @Nullable MessageLite message, @Nullable Throwable failure) {
+            Connection connection, FrameKind kind, @Nullable MessageLite message, @Nullable Throwable failure) {
         try {
             if (message != null) {
                 connection.write(kind, message);

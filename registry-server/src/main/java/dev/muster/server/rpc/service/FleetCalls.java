@@ -5,7 +5,7 @@ import dev.muster.core.validation.FleetValidation;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.fleet.Fleet;
 import dev.muster.server.fleet.FleetSummary;
-import dev.muster.server.fleet.FleetView;
+import dev.muster.server.fleet.VisibleFleet;
 import dev.muster.server.fleet.HostList;
 import dev.muster.server.fleet.LaneList;
 import dev.muster.server.fleet.LossList;
@@ -125,7 +125,7 @@ public final class FleetCalls extends FleetGrpc.FleetImplBase {
             StreamObserver<R> observer,
             ReadOptions read,
             Consumer<FleetValidation> rule,
-            Function<FleetView, R> answer) {
+            Function<VisibleFleet, R> answer) {
         unary.read(observer, () -> {
             rule.accept(reads.rules().fleet());
             Caller caller = Caller.current();

@@ -45,7 +45,7 @@ final class MessageJsonTest {
     void noTypeHasTwoFieldsWithOneName() {
         assertThat(SCHEMA)
                 .flatMap(FileDescriptor::getMessageTypes)
-                .allSatisfy(type -> assertThat(JsonFields.of(type)).isNotNull());
+                .allSatisfy(type -> assertThat(MessageFields.of(type)).isNotNull());
     }
 
     @Test

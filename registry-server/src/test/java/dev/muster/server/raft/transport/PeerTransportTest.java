@@ -291,7 +291,7 @@ final class PeerTransportTest {
                         new PeerLink((InetSocketAddress) other.getLocalSocketAddress(), connector, PATIENT, PATIENT)) {
             Thread thread = new Thread(() -> {
                 try (Socket socket = other.accept()) {
-                    socket.getOutputStream().write(frame(new byte[0], 1, Kind.REQUEST_VOTE.code()));
+                    socket.getOutputStream().write(frame(new byte[0], 1, FrameKind.REQUEST_VOTE.code()));
                     socket.getInputStream().readAllBytes();
                 } catch (IOException e) {
                     throw new AssertionError(e);
@@ -316,7 +316,7 @@ final class PeerTransportTest {
     }
 
     private static ByteString say(PeerLink link, ByteString text) throws IOException {
-        return link.call(Kind.APPEND_ENTRIES, BytesValue.of(text), BytesValue.parser())
+        return link.call(FrameKind.APPEND_ENTRIES, BytesValue.of(text), BytesValue.parser())
                 .getValue();
     }
 

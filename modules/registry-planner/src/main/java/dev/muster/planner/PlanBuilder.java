@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Collects steps, and all problems before it reports them. For one thread. */
+final class PlanBuilder {
+    /** The exit code of a command that has started and stopped nothing. */
+    static final int REFUSED = 3;
+
+    /** The exit code of a command that has to be repeated. */
+    static final int INCOMPLETE = 5;
+
+    private final Input input;
+    private final List<HostStep> steps = new ArrayList<>();
+    private final Set<String> problems = new LinkedHashSet<>();
+
+    /** Thrown after the last step of a plan that ends early: with a refusal or with a question. */
+    static final class End extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private End() {
+            super(null, null, false, false);
+        }
+    }
+
+    PlanBuilder(Input input) {
+        this.input = input;
+    }
+
+    static String names(List<Host> hosts) {
+        return hosts.stream().map(Host::destination).collect(Collectors.joining(" "));
+    }
+
+    List<HostStep> steps() {
+        return input.request().dryRun()
+                ? steps.stream().flatMap(step -> step.dry().stream()).toList()
+                : List.copyOf(steps);
+    }
+
+    /** Adds a step on the machine of the script. */
+    void add(StepKind action, List<String> arguments) {
+        steps.add(new HostStep(action, List.of(), arguments));
+    }
+
+    /** Adds a step on hosts, if there are any. */
+    void on(List<Host> hosts, StepKind action, String... arguments) {
+        if (!hosts.isEmpty()) {
+            steps.add(new HostStep(action, hosts.stream().map(Host::destination).toList(), List.of(arguments)));
+        }
+    }
+
+    void say(String text) {
+        add(StepKind.SAY, List.of(text));
+    }
+
+    /** Says something that is true only if the steps before were carried out. */
+    void done(String text) {
+        add(StepKind.DONE, List.of(text));
+    }
+
+    /**
+     * Returns the answers to a question. If there are none yet, the plan ends with the question: the script carries out its
+     * steps, asks, and calls the planner again. That call gets here in the same way, and omits the steps that are done.
+     */
+    Map<String, Facts> ask(Topic topic, HostStep question) {
+        Map<String, Facts> answers = input.about(topic);
+        if (answers.isEmpty()) {
+            steps.add(question);
+            throw new End();
+        }
+        steps.clear();
+        return answers;
+    }
+
+    void problem(String text) {
+        problems.add(text);
+    }
+
+    void stopAtProblems() {
+        if (!problems.isEmpty()) {
+            throw refusal();
+        }
+    }
+
+    /** Reports this problem and all earlier ones. */
+    End refuse(String text) {
+        problem(text);
+        return refusal();
+    }
+
+    End fail(int code, String text) {
+        add(StepKind.FAIL, List.of(Integer.toString(code), text));
+        return new End();
+    }
+
+    private End refusal() {
+        problems.forEach(this::say);
+        return fail(REFUSED, "nothing was started or stopped");
+    }
+}

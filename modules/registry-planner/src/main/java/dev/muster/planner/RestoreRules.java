@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.List;
+
+/** The rules for a start with a backup. It founds a new cluster, for which each node needs the same backup. Stateless. */
+final class RestoreRules {
+    private static final String MARK = "restore ";
+
+    private RestoreRules() {}
+
+    /** A node turns its backup into data when it starts, so only this mark tells where the data of an interrupted run is from. */
+    static String mark(String checksum) {
+        return MARK + checksum;
+    }
+
+    /** Whether the nodes start with a backup, from this command or from somebody else. */
+    static boolean isWanted(Request request, Cluster cluster) {
+        return request.backup().isPresent() || cluster.hosts().stream().anyMatch(Host::hasBackup);
+    }
+
+    static void validate(Request request, Cluster cluster, PlanBuilder plan) {
+        List<Host> without =
+                cluster.hosts().stream().filter(host -> !host.hasBackup()).toList();
+        if (request.backup().isPresent()) {
+            validate(mark(request.backup().get()), cluster, plan);
+        } else if (cluster.isNew() && isWanted(request, cluster) && !without.isEmpty()) {
+            plan.problem(PlanBuilder.names(without)
+                    + ": no restored backup in /var/lib/muster, as on other hosts (expected: on all, or on"
+                    + " none); add --restore BACKUP");
+        }
+    }
+
+    private static void validate(String mark, Cluster cluster, PlanBuilder plan) {
+        // A run that was interrupted at its very end has removed only some marks.
+        boolean isFounded = cluster.hosts().stream()
+                .anyMatch(host -> host.hasData() && host.mark().equals(mark));
+        for (Host host : cluster.hosts()) {
+            if (isEmpty(host) || host.mark().equals(mark)) {
+                continue;
+            }
+            if (host.mark().startsWith(MARK)) {
+                plan.problem(host
+                        + ": /var/lib/muster has another backup, from an interrupted run (expected: the same backup, or an"
+                        + " empty folder); to begin anew, run \"hosts.sh down\" and move the data away");
+            } else if (!isFounded) {
+                Membership.requireNoData(host, plan);
+            }
+        }
+        if (!cluster.isComplete() && cluster.hosts().stream().anyMatch(RestoreRules::isEmpty)) {
+            plan.problem(String.join(" ", cluster.survey().absent().keySet())
+                    + " may still have the data of the cluster (expected:"
+                    + " all hosts answer, because each needs the backup); to restore without a host, move /etc/muster/muster.yaml away"
+                    + " on the others, and name only those");
+        }
+    }
+
+    private static boolean isEmpty(Host host) {
+        return !host.hasData() && !host.hasBackup();
+    }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.planner;
+
+import java.util.Optional;
+
+/** What a step does. {@code deploy/hosts/steps.sh} has a function {@code step_NAME} for each constant. */
+enum StepKind {
+    /** Names the node of a host, and its endpoint. */
+    SEAT,
+    /** Names all members, as the lines of {@code peers}. */
+    PEERS,
+    /** Names the certificate with which the script uses the cluster. */
+    CREDENTIAL,
+    /** Names lines for the settings of new nodes. */
+    SETTINGS,
+    SAY,
+    /** Prints a line of a dry run. */
+    PRINT,
+    /** Ends with an exit code and a message. */
+    FAIL,
+    /** Asks about {@link Topic#SERVING}. */
+    ASK_SERVING,
+    /** Asks about {@link Topic#ORDER}. */
+    ASK_ORDER,
+    /** Asks about {@link Topic#LOST}. */
+    ASK_LOST,
+
+    /** Says what has been done. */
+    DONE(""),
+    /** Says that all nodes serve, with the variables for other machines. */
+    SHOW_VARIABLES(""),
+    /** Its arguments are the hosts that need the files. */
+    INSTALL_RELEASE("install this release unless it is there, and test that it runs, on %1$s"),
+    /** Opens the ports of nodes that do not run, until the end of the next step. */
+    LISTEN(""),
+    TEST_PORTS("test that all hosts reach the ports of %1$s"),
+    TEST_HTTP_PORTS("test that all hosts reach the HTTP port of %1$s"),
+
+    CREATE_AUTHORITY("create a certificate authority, with certificates for the operator, the keepers and %2$s"),
+    /** Its first argument is the list of nodes; the others are the authorities that they trust. */
+    REPLACE_FOLDER("create the lost folder anew, with another certificate authority"),
+    DISCARD_CERTIFICATE("delete the certificate of %2$s from the folder, because it is that of another host"),
+    ISSUE("issue certificates for %2$s"),
+    RENEW("replace all certificates in the folder"),
+    ADD_AUTHORITY(
+            "create another certificate authority unless that is done, and issue all certificates in the folder again"),
+    DROP_AUTHORITY("remove the old authority from ca.pem in the folder"),
+    FORGET_AUTHORITY("delete ca.pem.old from the folder"),
+    INSTALL_CERTIFICATES("install the certificates of the authority, the node and the keeper on %1$s"),
+    INSTALL_AUTHORITIES("install ca.pem on %1$s"),
+    AWAIT_CERTIFICATES("wait until the nodes have read the new files"),
+
+    RESTORE("restore the backup into the empty data folder on %1$s"),
+    MARK("note that this command is unfinished on %1$s"),
+    UNMARK("note that the command is finished on %1$s"),
+    CONFIGURE("write the settings and the units where they differ on %1$s"),
+    START("start the keeper and the node unless they run on %1$s"),
+    AWAIT("wait until the nodes serve on %1$s"),
+    /** Follows {@link #START}. */
+    CHECK("wait until the nodes serve on %1$s; if something was started, test a registration"),
+    ADMIT_KEEPERS("give the keepers their role unless they have it"),
+    CHANGE_MEMBERS("change the members: %2$s"),
+    STOP("stop the node on %1$s"),
+
+    /** Its arguments are the host to be restarted and its node; its hosts are those to ask. */
+    REQUIRE_MAJORITY("go on only when the nodes on %1$s are a majority that serves"),
+    RESTART("change to this release and these settings, and restart the node on %1$s"),
+    /** Leaves a node alone that has opened its ports since the survey, and reports it as {@link Topic#SPARED}. */
+    RESTART_IDLE(
+            "change to this release and these settings, and restart the node unless it has opened its ports, on %1$s"),
+    RESTART_NODE("restart the node on %1$s");
+
+    private final Optional<String> description;
+
+    /** An action that changes nothing, and is also part of a dry run. */
+    StepKind() {
+        this.description = Optional.empty();
+    }
+
+    /** An action that a dry run only describes, with its hosts and its arguments, or omits if the text is empty. */
+    StepKind(String description) {
+        this.description = Optional.of(description);
+    }
+
+    Optional<String> description() {
+        return description;
+    }
+}

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.probe;
+
+import com.google.common.base.Throwables;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckProblem;
+import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import java.net.BindException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** The connection of one probe, as the last handler of its pipeline. It is closed when the probe ends. Confined to the event loop. */
+final class ProbeConnection extends ChannelInboundHandlerAdapter {
+    static final String USER_AGENT = "muster-checker";
+
+    private final ProbeTarget target;
+    private final TargetTls tls;
+    private final Consumer<ProbeOutcome> receiver;
+    private @Nullable Channel channel;
+    private @Nullable ProbeOutcome answer;
+    private boolean hasEnded;
+
+    ProbeConnection(ProbeTarget target, TargetTls tls, Consumer<ProbeOutcome> receiver) {
+        this.target = target;
+        this.tls = tls;
+        this.receiver = receiver;
+    }
+
+    void open(Bootstrap bootstrap, InetSocketAddress address) {
+        ChannelFuture registration = bootstrap.handler(new ByteLimit(this)).register();
+        // On the event loop, the registration is complete at once. It fails if the process has no more sockets.
+        if (!registration.isSuccess()) {
+            giveUp(registration.cause());
+            return;
+        }
+        Channel opened = registration.channel();
+        channel = opened;
+        try {
+            addHandlers(opened.pipeline());
+        } catch (SSLException | RuntimeException e) {
+            giveUp(e);
+            return;
+        }
+        var unused = opened.connect(address).addListener(connected -> {
+            if (!connected.isSuccess()) {
+                notConnected(Throwables.getRootCause(connected.cause()));
+            } else if (target.check().kind() == Check.Kind.TCP && !target.isPostgres()) {
+                end(ProbeOutcome.PASSED);
+            }
+        });
+    }
+
+    void addHandlers(ChannelPipeline pipeline) throws SSLException {
+        if (target.usesTls()) {
+            SslHandler handler = tls.newHandler(target, pipeline.channel().alloc());
+            var unused = handler.handshakeFuture().addListener(handshake -> {
+                if (!handshake.isSuccess()) {
+                    broken(handshake.cause());
+                }
+            });
+            pipeline.addLast(handler);
+        }
+        switch (target.check().kind()) {
+            case TCP -> {
+                if (target.isPostgres()) {
+                    pipeline.addLast(new PostgresProbe(this));
+                }
+            }
+            case HTTP -> pipeline.addLast(new HttpProbe(target, this));
+            case GRPC -> pipeline.addLast(GrpcProbe.newCodec(), new GrpcProbe(target, this));
+        }
+        pipeline.addLast(this);
+    }
+
+    private void notConnected(Throwable cause) {
+        if (cause instanceof BindException) {
+            giveUp(cause);
+        } else {
+            fail(cause instanceof ConnectException ? CheckProblem.REFUSED : CheckProblem.UNREACHABLE);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        fail(CheckProblem.BAD_ANSWER);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        broken(cause);
+    }
+
+    private void broken(Throwable cause) {
+        List<Throwable> causes = Throwables.getCausalChain(cause);
+        if (causes.stream().anyMatch(Error.class::isInstance)) {
+            giveUp(cause);
+        } else {
+            fail(
+                    causes.stream().anyMatch(CertificateException.class::isInstance)
+                            ? CheckProblem.CERTIFICATE
+                            : CheckProblem.BAD_ANSWER);
+        }
+    }
+
+    private void giveUp(Throwable cause) {
+        end(new ProbeOutcome.Unknown(Throwables.getRootCause(cause).toString()));
+    }
+
+    /** Sets the outcome, however the connection ends. */
+    void answered(ProbeOutcome outcome) {
+        answer = outcome;
+    }
+
+    void fail(CheckProblem problem) {
+        end(new ProbeOutcome.Failed(problem));
+    }
+
+    /** Only the first call has an effect. */
+    void end(ProbeOutcome outcome) {
+        if (!hasEnded) {
+            hasEnded = true;
+            if (channel != null) {
+                close(channel);
+            }
+            receiver.accept(answer == null ? outcome : answer);
+        }
+    }
+
+    /** TLS and HTTP/2 say goodbye, but the socket does not wait for a target that does not read. */
+    private static void close(Channel channel) {
+        ChannelHandlerContext socket = channel.pipeline().firstContext();
+        var unused = channel.close();
+        if (channel.isOpen()) {
+            var unusedForced = socket.close();
+        }
+    }
+
+    /** Ends a probe whose target sends without end. */
+    private static final class ByteLimit extends ChannelInboundHandlerAdapter {
+        private static final int MAX_BYTES = 128 * 1024;
+
+        private final ProbeConnection connection;
+        private long bytes;
+
+        ByteLimit(ProbeConnection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            bytes += ((ByteBuf) message).readableBytes();
+            context.fireChannelRead(message);
+            if (bytes > MAX_BYTES) {
+                connection.fail(CheckProblem.BAD_ANSWER);
+            }
+        }
+    }
+}

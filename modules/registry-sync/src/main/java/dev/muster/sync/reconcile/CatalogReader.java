@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.reconcile;
+
+import com.google.common.collect.Lists;
+import dev.muster.client.Consistency;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.LookupResult;
+import dev.muster.client.MusterClient;
+import dev.muster.client.MusterException;
+import dev.muster.client.ServiceInstance;
+import dev.muster.core.name.ServiceName;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+
+/** Reads the instances of many services, whatever their status is. Each read is linearizable, the whole is not atomic. Thread-safe. */
+public final class CatalogReader {
+    private static final int MAX_LOOKUPS_IN_FLIGHT = 8;
+
+    private final MusterClient client;
+
+    public CatalogReader(MusterClient client) {
+        this.client = client;
+    }
+
+    /**
+     * Returns all instances, without those of {@link Reserved} namespaces. The stream reads a few services at a time while it is consumed.
+     *
+     * @param namespace empty for all
+     * @throws MusterException if any read fails; so does the stream
+     */
+    public Stream<ServiceInstance> instances(String namespace) {
+        return ofServices(services(namespace));
+    }
+
+    Stream<ServiceName> services(String namespace) {
+        return client.services(namespace, Consistency.LINEARIZABLE)
+                .filter(service -> !Reserved.isNamespace(service.namespace()))
+                .map(service -> new ServiceName(service.namespace(), service.service()));
+    }
+
+    Stream<ServiceInstance> ofServices(Stream<ServiceName> services) {
+        return lookUp(services.distinct()
+                .map(name -> LookupQuery.of(name.service()).namespace(name.namespace()))
+                .toList());
+    }
+
+    /** Whether all of these instances are still listed as they were read. */
+    boolean isCurrent(List<ServiceInstance> read) {
+        List<LookupQuery> queries = read.stream()
+                .map(each -> LookupQuery.of(each.service())
+                        .namespace(each.namespace())
+                        .id(each.id()))
+                .toList();
+        return lookUp(queries).toList().equals(read);
+    }
+
+    private Stream<ServiceInstance> lookUp(List<LookupQuery> queries) {
+        return Lists.partition(queries, MAX_LOOKUPS_IN_FLIGHT).stream().flatMap(group -> {
+            List<CompletableFuture<LookupResult>> answers = group.stream()
+                    .map(query -> client.lookupAsync(query.withNotServing()))
+                    .toList();
+            return answers.stream().flatMap(answer -> join(answer).instances().stream());
+        });
+    }
+
+    private static LookupResult join(CompletableFuture<LookupResult> answer) {
+        try {
+            return answer.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof MusterException failure ? failure : e;
+        }
+    }
+}

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.v1.Event;
+import dev.muster.v1.Header;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster and its place in a series of restores. Each restore founds a cluster with new ids.
+ *
+ * <p>From feature level 4 on, a restore takes its ordinal and its first revision from the clock, so the header of any answer tells
+ * which of two restores is the later one. Below that level the ordinal only counts the restores that led to a cluster. Immutable.
+ *
+ * @param clusterId the id of the cluster; empty if only a header is known
+ * @param id the id of the epoch, which each header contains
+ * @param ordinal 1 for a cluster that was founded without a backup
+ * @param revision any revision of the epoch
+ * @param origin the restore that founded the cluster; null if there was none, or if it is not known
+ */
+record ClusterLineage(
+        String clusterId,
+        long id,
+        long ordinal,
+        long revision,
+        @Nullable Origin origin) {
+    /** No cluster. */
+    static final ClusterLineage NONE = new ClusterLineage("", 0, 0, 0, null);
+
+    /** Orders by the ordinal, and equal ordinals by the time of the restore. */
+    static final Comparator<ClusterLineage> BY_AGE = Comparator.comparingLong(ClusterLineage::ordinal)
+            .thenComparingLong(epoch -> epoch.isFromClock() ? epoch.revision : 0)
+            .thenComparingLong(epoch -> epoch.origin == null ? 0 : epoch.origin.timeMillis);
+
+    /** The lowest revision that a restore takes from the clock; see {@link Header#getEpochId}. */
+    private static final long MIDNIGHT_REVISION = 10_000_000_000L;
+
+    /**
+     * A restore.
+     *
+     * @param ancestors the cluster whose backup was restored, followed by those of its own ancestors that are still known
+     * @param timeMillis when the new epoch began, on the registry clock
+     */
+    record Origin(List<String> ancestors, long timeMillis) {
+        /** The cause is part of the replicated state, so it is the same in all releases. */
+        private static final Pattern CAUSE =
+                Pattern.compile("epoch (\\d+) begins with revision \\d+ of epoch \\d+ of cluster ([^;]+);.*");
+
+        /** Reads the events of the type {@code RESTORED}, oldest first. Empty if the last one has begun another epoch. */
+        static Optional<Origin> of(List<Event> restores, long ordinal) {
+            List<String> ancestors = new ArrayList<>();
+            Event own = null;
+            for (Event restored : restores) {
+                Matcher cause = CAUSE.matcher(restored.getCause());
+                if (cause.matches()) {
+                    ancestors.add(0, cause.group(2));
+                    own = cause.group(1).equals(Long.toString(ordinal)) ? restored : null;
+                }
+            }
+            return Optional.ofNullable(own).map(event -> new Origin(List.copyOf(ancestors), event.getTimeMillis()));
+        }
+    }
+
+    /** The epoch of an answer, without its origin. */
+    static ClusterLineage of(String clusterId, Header header) {
+        return new ClusterLineage(clusterId, header.getEpochId(), header.getEpochOrdinal(), header.getRevision(), null);
+    }
+
+    ClusterLineage withOrigin(Origin known) {
+        return new ClusterLineage(clusterId, id, ordinal, revision, known);
+    }
+
+    boolean isRestored() {
+        return ordinal > 1;
+    }
+
+    /** The ids of the clusters from which this one is known to descend. */
+    List<String> ancestors() {
+        return origin == null ? List.of() : origin.ancestors;
+    }
+
+    /** Whether both epochs are from the clock, and this is the later one. */
+    boolean isLaterByClockThan(ClusterLineage other) {
+        return isFromClock()
+                && other.isFromClock()
+                && id != other.id
+                && (ordinal == other.ordinal ? revision > other.revision : ordinal > other.ordinal);
+    }
+
+    /** Whether this epoch gives higher fencing tokens than the other one, as far as their headers tell. */
+    boolean isAbove(ClusterLineage other) {
+        return ordinal > other.ordinal || isLaterByClockThan(other);
+    }
+
+    /** Whether this cluster descends from the other one, or is a later restore of one of its ancestors or their descendants. */
+    boolean isLaterRestoreOf(ClusterLineage other) {
+        if (ancestors().contains(other.clusterId)) {
+            return true;
+        }
+        if (origin == null || other.origin == null || Collections.disjoint(ancestors(), other.ancestors())) {
+            return false;
+        }
+        if (isFromClock() && other.isFromClock()) {
+            return isLaterByClockThan(other);
+        }
+        return origin.timeMillis > other.origin.timeMillis;
+    }
+
+    /**
+     * Returns why this cluster is not proven to succeed the other one, as a predicate for its name; empty if it is. A successor is a
+     * {@linkplain #isLaterRestoreOf later restore} whose ordinal is not lower.
+     */
+    Optional<String> whyNoSuccessorOf(ClusterLineage other) {
+        if (!isRestored()) {
+            return Optional.of("was not restored from a backup");
+        }
+        if (ordinal < other.ordinal) {
+            return Optional.of("has the earlier epoch " + ordinal);
+        }
+        if (origin == null) {
+            return Optional.of("does not tell from which cluster it was restored");
+        }
+        if (isLaterRestoreOf(other)) {
+            return Optional.empty();
+        }
+        String relation = other.isLaterRestoreOf(this) ? "is an earlier restore of" : "was restored from";
+        return Optional.of(relation + " cluster " + origin.ancestors.get(0));
+    }
+
+    private boolean isFromClock() {
+        return isRestored() && revision >= MIDNIGHT_REVISION;
+    }
+}

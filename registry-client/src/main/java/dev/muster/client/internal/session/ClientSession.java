@@ -1,0 +1,662 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.session;
+
+import dev.muster.client.ClientOptions;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.internal.connection.ConnectionMonitor;
+import dev.muster.client.internal.connection.HomeCluster;
+import dev.muster.client.internal.connection.NodePool;
+import dev.muster.client.internal.connection.NodeStream;
+import dev.muster.client.internal.connection.Rehoming;
+import dev.muster.client.internal.loop.Backoff;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.encoded.v1.EncodedServerFrame;
+import dev.muster.v1.ClientFrame;
+import dev.muster.v1.ClientHello;
+import dev.muster.v1.CloseSessionRequest;
+import dev.muster.v1.Error;
+import dev.muster.v1.InstanceKey;
+import dev.muster.v1.Member;
+import dev.muster.v1.Reason;
+import dev.muster.v1.ReplacedInstance;
+import dev.muster.v1.Request;
+import dev.muster.v1.ServerHello;
+import dev.muster.v1.SessionsGrpc;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The session of this process with the registry: a lease, and a numbered sequence of writes that are each executed
+ * exactly once while the session exists. Confined to the event loop, except for {@link #submit}, {@link #read} and
+ * {@link #lastErrorSuffix}.
+ *
+ * <p><b>Exactly once.</b> {@link WriteWindow} orders the writes and resends them. The registry stores each outcome
+ * until {@code ack_below} passes its sequence, so a write that arrives twice is executed once and answered twice. Each
+ * new stream of a session has a higher generation. The registry ignores requests that an older stream may still
+ * deliver.
+ *
+ * <p><b>End of a stream.</b> When a stream ends, for example because of a new leader, a lost connection or a silent
+ * node, the session continues in the next stream, at the node that {@link LeaderRoute} selects. The first retry is immediate,
+ * later ones use backoff. Only an answer resets the backoff, not an open stream.
+ *
+ * <p><b>Loss of the session.</b> The session is lost when its lease expires or the client leaves its {@link HomeCluster}.
+ * The fate of writes that were sent is then unknown, and they fail with {@link Fate#UNKNOWN}. Unsent writes move to the
+ * next session, after those that the listeners (the registrations) submit there first.
+ *
+ * <p><b>Silence.</b> The client sends a keep-alive at every third of the lease time. If the previous keep-alive is then
+ * still unanswered and nothing else has arrived, it changes to another stream, with a third of the lease time left.
+ * While an answer is due, {@link SilentLeaderProbe} asks other nodes much earlier whether there is a new leader, or
+ * whether only the connection is broken.
+ */
+public final class ClientSession {
+    private static final MethodDescriptor<ClientFrame, EncodedServerFrame> OPEN =
+            MessageMapper.withResponseType(SessionsGrpc.getOpenMethod(), EncodedServerFrame.getDefaultInstance());
+
+    static final Duration MIN_HELLO_TIMEOUT = Duration.ofMillis(500);
+    static final Duration MAX_HELLO_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
+
+    /** Errors that concern the session, not the node. The next stream may use the same node. */
+    private static final Set<Reason> SESSION_ERRORS = EnumSet.of(
+            Reason.REASON_SESSION_UNKNOWN,
+            Reason.REASON_STALE_GENERATION,
+            Reason.REASON_OUT_OF_SEQUENCE,
+            Reason.REASON_STALE_TERM);
+
+    /** Errors with which a healthy node ends the stream when the leader changes. */
+    private static final Set<Reason> ELECTION_ERRORS =
+            EnumSet.of(Reason.REASON_NOT_LEADER, Reason.REASON_UNAVAILABLE, Reason.REASON_UNKNOWN_OUTCOME);
+
+    private final EventLoop loop;
+    private final NodePool nodePool;
+    private final HomeCluster cluster;
+    private final ConnectionMonitor monitor;
+    private final CredentialExpiry credentialExpiry;
+    private final ClientOptions options;
+    private final Backoff backoff;
+
+    private final Function<String, CompletableFuture<String>> fetchLeader;
+    private final Consumer<List<Member>> onMembers;
+
+    private final SessionRequests requests;
+    private final SilentLeaderProbe leaderProbe;
+    private final StreamFailures failures;
+    private final SessionLease lease;
+    private final LeaderRoute route;
+    private final Rehoming rehoming;
+    private final Set<SessionListener> listeners = new LinkedHashSet<>();
+
+    private Phase phase = Phase.IDLE;
+    private @Nullable NodeStream<ClientFrame, EncodedServerFrame> stream;
+    private EventLoop.@Nullable Timer retryTimer;
+    private long id;
+    private long generation;
+    /** The last node that has accepted a stream; empty after it was left. */
+    private String workingAddress = "";
+
+    private HistoryId history = HistoryId.NONE;
+    /** What the current stream has reported; empty with nodes of earlier releases. */
+    private List<Member> members = List.of();
+
+    /**
+     * Why the stream will be closed after its next keep-alive is acknowledged, which renews the lease; null if it will
+     * not be.
+     */
+    private @Nullable Error errorAfterKeepAlive;
+
+    private enum Phase {
+        /** Nothing has needed the session yet. */
+        IDLE,
+        /** A stream is open but the node has not answered the hello. */
+        CONNECTING,
+        /** The stream works. */
+        OPEN,
+        /** The next stream is opened after a pause. */
+        BACKING_OFF,
+        /** The client is closed. */
+        CLOSED
+    }
+
+    /**
+     * {@code readFallback} receives, on the event loop, lookups that the session cannot answer. {@code fetchLeader}
+     * asks the node at an address for the address of the leader. {@code onMembers} receives the members each time that a
+     * node confirms them.
+     */
+    public ClientSession(
+            EventLoop loop,
+            NodePool nodePool,
+            HomeCluster cluster,
+            ConnectionMonitor monitor,
+            Rehoming rehoming,
+            ClientOptions options,
+            RandomGenerator random,
+            Duration readTimeout,
+            Consumer<PendingRead> readFallback,
+            Function<String, CompletableFuture<String>> fetchLeader,
+            Consumer<List<Member>> onMembers) {
+        this.loop = loop;
+        this.nodePool = nodePool;
+        this.cluster = cluster;
+        this.monitor = monitor;
+        this.rehoming = rehoming;
+        this.credentialExpiry = new CredentialExpiry(loop, CredentialExpiry::log);
+        this.options = options;
+        this.backoff = new Backoff(random, () -> nodePool.addresses().size());
+        this.route = new LeaderRoute(loop, random);
+        this.lease = new SessionLease(loop, options.sessionTtl());
+        this.failures = new StreamFailures(nodePool::addresses);
+        this.fetchLeader = fetchLeader;
+        this.onMembers = onMembers;
+        this.requests = new SessionRequests(
+                loop, options.requestTimeout(), readTimeout, readFallback, failures::suffix, new RequestOwner());
+        this.leaderProbe = new SilentLeaderProbe(
+                loop,
+                nodePool,
+                fetchLeader,
+                this::isAnswerDue,
+                route::isRecovering,
+                this::urgency,
+                new SilentLeaderProbe.Moves() {
+                    @Override
+                    public void toLeader(String leader) {
+                        if (stream != null) {
+                            nodePool.requestRefused(stream.address());
+                        }
+                        moveToLeader(leader);
+                    }
+
+                    @Override
+                    public void toForwardingNode(String node) {
+                        moveToForwardingNode(node);
+                    }
+                });
+        cluster.addListener(new ClusterListener());
+    }
+
+    /** Opens the session before a write needs it. Thread-safe. */
+    public void open() {
+        loop.execute(() -> {
+            if (phase == Phase.IDLE) {
+                connect();
+            }
+        });
+    }
+
+    /** Submits a write. Thread-safe; the writes of one thread keep their order. */
+    public PendingWrite submit(PendingWrite write) {
+        requests.submit(write);
+        return write;
+    }
+
+    /** Submits a lookup for the leader. This never opens a session. Thread-safe. */
+    public PendingRead read(PendingRead read) {
+        requests.read(read);
+        return read;
+    }
+
+    public void addListener(SessionListener listener) {
+        if (phase == Phase.CLOSED) {
+            listener.clientClosed();
+        } else {
+            listeners.add(listener);
+        }
+    }
+
+    public void removeListener(SessionListener listener) {
+        listeners.remove(listener);
+    }
+
+    /** Returns whether the session has a working stream. */
+    public boolean isOpen() {
+        return phase == Phase.OPEN;
+    }
+
+    /**
+     * Returns the current connection problem in parentheses, to append to a message; empty if there is none.
+     * Thread-safe.
+     */
+    public String lastErrorSuffix() {
+        return failures.suffix();
+    }
+
+    /** Returns until when the current session certainly exists. */
+    public SessionValidity validity() {
+        return lease.validity();
+    }
+
+    /** Returns the history to which the session belongs. */
+    public HistoryId history() {
+        return history;
+    }
+
+    /** Closes the session at the registry after all submitted writes. Completes when that is answered. */
+    public CompletableFuture<Void> end() {
+        acceptRequests();
+        if (id == 0 && requests.isIdle()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        PendingWrite last = PendingWrite.withoutDeadline(
+                history -> Request.newBuilder().setCloseSession(CloseSessionRequest.getDefaultInstance()));
+        return submit(last).answer().handle((result, lost) -> null);
+    }
+
+    /** Releases everything. Unanswered requests fail. */
+    public void close() {
+        acceptRequests();
+        phase = Phase.CLOSED;
+        cancel(retryTimer);
+        leaderProbe.close();
+        credentialExpiry.close();
+        monitor.closed(ConnectionMonitor.Stream.SESSION);
+        List<PendingWrite> unanswered = requests.close();
+        if (stream != null) {
+            stream.complete();
+            stream = null;
+        }
+        lease.lost();
+        // A listener removes itself during the call.
+        List.copyOf(listeners).forEach(SessionListener::clientClosed);
+        unanswered.forEach(write -> write.fail("the client was closed before the registry answered"));
+    }
+
+    private void acceptRequests() {
+        requests.accept(phase == Phase.OPEN);
+        if (phase == Phase.IDLE && requests.hasUnsentWrites()) {
+            connect();
+        }
+        sendPending();
+    }
+
+    /** Learns from the answers to requests whether the stream and the session work. */
+    private final class RequestOwner implements SessionRequests.Owner {
+        @Override
+        public void requestsAdded() {
+            acceptRequests();
+        }
+
+        @Override
+        public void writeAnswered() {
+            resetFailures();
+        }
+
+        @Override
+        public void requestsRefused(Error error) {
+            if (error.getReason() == Reason.REASON_UNAVAILABLE && !lease.isAcknowledged()) {
+                // This state may last long, and repeat on each new stream. So the lease is renewed before the stream
+                // ends.
+                errorAfterKeepAlive = error;
+            } else {
+                endStream(error);
+            }
+        }
+    }
+
+    /** Ends the session together with its cluster. */
+    private final class ClusterListener implements HomeCluster.Listener {
+        @Override
+        public void clusterLeft(String reason) {
+            Error error = ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, reason);
+            if (phase == Phase.BACKING_OFF) {
+                loseSession(error);
+            } else {
+                endStream(error);
+            }
+        }
+
+        @Override
+        public void clusterMissing(MusterException problem) {
+            reportRefusal(problem);
+        }
+    }
+
+    // ---- streams ----------------------------------------------------------------------------------------------------
+
+    private void connect() {
+        cancel(retryTimer);
+        phase = Phase.CONNECTING;
+        String address = route.wantsLeader() ? nodePool.leaderAddress() : nodePool.home();
+        generation = id == 0 ? 1 : generation + 1;
+        lease.helloSent();
+        errorAfterKeepAlive = null;
+        members = List.of();
+        NodeStream<ClientFrame, EncodedServerFrame> opened =
+                new NodeStream<>(loop, address, this::frameReceived, this::streamEnded);
+        stream = opened;
+        opened.onWritable(this::sendPending);
+        opened.open(observer -> ClientCalls.asyncBidiStreamingCall(
+                nodePool.channel(address).newCall(OPEN, CallOptions.DEFAULT), observer));
+        opened.send(hello());
+        opened.expectFrameWithin(helloTimeout());
+        leaderProbe.answerExpected(address);
+    }
+
+    private ClientFrame hello() {
+        ClientHello.Builder hello = ClientHello.newBuilder()
+                .setClientName(options.clientName())
+                .setClusterId(cluster.id())
+                .setSession(id)
+                .setGeneration(generation)
+                .setTtlMillis(Math.toIntExact(options.sessionTtl().toMillis()));
+        if (id != 0) {
+            hello.setEpochId(history.epochId());
+        }
+        return ClientFrame.newBuilder().setHello(hello).build();
+    }
+
+    private Duration helloTimeout() {
+        Duration third = lease.ttl().dividedBy(3);
+        return third.compareTo(MIN_HELLO_TIMEOUT) < 0
+                ? MIN_HELLO_TIMEOUT
+                : third.compareTo(MAX_HELLO_TIMEOUT) > 0 ? MAX_HELLO_TIMEOUT : third;
+    }
+
+    private void frameReceived(NodeStream<ClientFrame, EncodedServerFrame> from, EncodedServerFrame frame) {
+        lease.frameReceived();
+        leaderProbe.messageReceived();
+        if (frame.hasHello() && phase == Phase.CONNECTING) {
+            helloReceived(from, frame.getHello());
+        }
+        for (int i = 0; i < frame.getRepliesCount() && from.isOpen(); i++) {
+            requests.replyReceived(frame.getReplies(i));
+        }
+        if (route.requestsAnswered(frame.getRepliesCount())) {
+            returnToLeader(from);
+        }
+        for (ReplacedInstance replaced : frame.getReplacedList()) {
+            List.copyOf(listeners).forEach(listener -> listener.instanceReplaced(replaced));
+        }
+        for (InstanceKey removed : frame.getRemovedList()) {
+            List.copyOf(listeners).forEach(listener -> listener.instanceRemoved(removed));
+        }
+        if (frame.hasKeepAlive() && from.isOpen()) {
+            members = frame.getMembersCount() > 0 ? frame.getMembersList() : members;
+            onMembers.accept(members);
+            keepAliveAcknowledged(from, frame.getKeepAlive().getUnknownCount());
+        }
+        if (frame.hasEnd()) {
+            from.fail(new CallFailure(frame.getEnd(), true, true));
+        } else if (phase == Phase.CONNECTING) {
+            from.expectFrameWithin(helloTimeout());
+        }
+        from.requestNext();
+        requests.removeAnswered();
+        sendPending();
+    }
+
+    private void helloReceived(NodeStream<ClientFrame, EncodedServerFrame> from, ServerHello hello) {
+        Optional<Error> otherCluster = cluster.greeted(from.address(), hello.getClusterId(), hello.getHeader());
+        if (otherCluster.isPresent()) {
+            endStream(otherCluster.get());
+            return;
+        }
+        if (id == 0) {
+            LOG.info(
+                    "session {} opened at node {} of cluster {}",
+                    hello.getSession(),
+                    hello.getNode(),
+                    hello.getClusterId());
+        }
+        boolean resumed = hello.getSession() == id;
+        if (!resumed) {
+            lease.granted(hello.getTtlMillis() == 0 ? lease.ttl() : Duration.ofMillis(hello.getTtlMillis()));
+        }
+        id = hello.getSession();
+        history = new HistoryId(hello.getClusterId(), hello.getHeader().getEpochId());
+        nodePool.leaderReported(hello.getLeader());
+        if (route.redirects(route.wantsLeader() && isOtherUsableNode(hello.getLeader(), from.address()))) {
+            from.cancel();
+            connect();
+            return;
+        }
+        phase = Phase.OPEN;
+        workingAddress = from.address();
+        failures.accepted();
+        monitor.works(ConnectionMonitor.Stream.SESSION, from.address());
+        credentialExpiry.remains(hello.hasCredentialMillis() ? Duration.ofMillis(hello.getCredentialMillis()) : null);
+        sendKeepAlive(from);
+        if (resumed && hello.hasInstances() && hello.getInstances() < registeredInstances()) {
+            List.copyOf(listeners).forEach(SessionListener::verifyNotReplaced);
+        }
+    }
+
+    private long registeredInstances() {
+        return listeners.stream().filter(SessionListener::isRegistered).count();
+    }
+
+    private boolean isOtherUsableNode(String leader, String currentAddress) {
+        return !leader.isEmpty() && !leader.equals(currentAddress) && leader.equals(nodePool.leaderAddress());
+    }
+
+    private void endStream(Error error) {
+        if (stream != null) {
+            stream.fail(new CallFailure(error, true, true));
+        }
+    }
+
+    private void resetFailures() {
+        backoff.reset();
+        failures.clear();
+        cluster.served();
+        leaderProbe.progressMade();
+        route.progressMade();
+    }
+
+    private void streamEnded(NodeStream<ClientFrame, EncodedServerFrame> from, CallFailure failure) {
+        LOG.debug("session {}: the stream to {} ended: {}", id, from.address(), failure.error());
+        failures.add(from.address(), failure);
+        stream = null;
+        route.streamEnded();
+        requests.streamEnded();
+        reportFailure(from.address(), failure);
+        monitor.failed(ConnectionMonitor.Stream.SESSION, from.address(), failure);
+        // The end of an open stream may only mean that its token is older than the one of the next stream.
+        boolean refused = phase == Phase.CONNECTING && failure.isRefusal() && failures.isRefusedEverywhere();
+        phase = Phase.BACKING_OFF;
+        retryTimer = loop.schedule(nextPause(), this::connect);
+        if (failures.endSession(failure.error().getReason())) {
+            loseSession(failure.error());
+        } else if (refused) {
+            reportRefusal(failure.exception(from.address()));
+        }
+        cluster.failed(from.address(), failure);
+    }
+
+    private void reportRefusal(MusterException refusal) {
+        List.copyOf(listeners).forEach(listener -> listener.sessionRefused(refusal));
+    }
+
+    private boolean isAnswerDue() {
+        return phase == Phase.CONNECTING || (phase == Phase.OPEN && !requests.isAllAnswered());
+    }
+
+    /** Returns whether the session can wait at its node for a new leader, and still renew its lease at another node afterwards. */
+    private boolean awaitsElection() {
+        Duration needed = helloTimeout().plus(lease.ttl().dividedBy(8));
+        return workingAddress.equals(nodePool.home())
+                && route.mayAwaitElection(requests.isIdle())
+                && lease.validity().isValid(loop.nanoTime() + needed.toNanos());
+    }
+
+    private SilentLeaderProbe.Urgency urgency() {
+        if (route.wantsLeader()) {
+            return SilentLeaderProbe.Urgency.HIGH;
+        }
+        return requests.isIdle() && awaitsElection() ? SilentLeaderProbe.Urgency.NONE : SilentLeaderProbe.Urgency.LOW;
+    }
+
+    /** Moves a busy session to the node at this address, which may be the new leader. */
+    public void moveToLeader(String leader) {
+        if (route.wantsLeader() && stream != null && !stream.address().equals(leader)) {
+            endStream(ErrorMapper.error(Reason.REASON_NOT_LEADER, "another node leads: " + leader).toBuilder()
+                    .setLeader(leader)
+                    .build());
+        }
+    }
+
+    private void moveToForwardingNode(String node) {
+        NodeStream<ClientFrame, EncodedServerFrame> silent = stream;
+        if (silent != null) {
+            silent.fail(unanswered("no answer from " + silent.address() + ", while " + node + " knows a leader"));
+            nodePool.moveHome(node);
+        }
+    }
+
+    private static CallFailure unanswered(String message) {
+        return new CallFailure(ErrorMapper.error(Reason.REASON_UNAVAILABLE, message), false, true);
+    }
+
+    /** Limits the pause, because the lease has to be renewed in time. */
+    private Duration nextPause() {
+        Duration pause = backoff.next()
+                .plus(requests.isIdle() && awaitsElection() ? route.idlePause(lease.ttl()) : Duration.ZERO);
+        Duration max = lease.ttl().dividedBy(4);
+        return pause.compareTo(max) < 0 ? pause : max;
+    }
+
+    private void reportFailure(String address, CallFailure failure) {
+        Error error = failure.error();
+        if (!failure.answered()) {
+            workingAddress = "";
+            nodePool.connectionFailed(address, failure);
+        } else if (!SESSION_ERRORS.contains(error.getReason())) {
+            boolean namesLeader = error.getReason() == Reason.REASON_NOT_LEADER
+                    && nodePool.isUsable(error.getLeader())
+                    && !address.equals(error.getLeader());
+            boolean keepsHome =
+                    route.wantsLeader() ? namesLeader : ELECTION_ERRORS.contains(error.getReason()) && awaitsElection();
+            if (!keepsHome) {
+                workingAddress = "";
+                nodePool.requestRefused(address);
+            }
+            nodePool.leaderReported(error.getLeader());
+        }
+    }
+
+    private void loseSession(Error cause) {
+        if (id != 0) {
+            LOG.info("session {} is lost: {}", id, cause.getMessage());
+        }
+        id = 0;
+        generation = 0;
+        lease.lost();
+        failures.sessionLost();
+        List<PendingWrite> sent = requests.sessionLost(() -> {
+            // A listener may remove itself during the call.
+            List.copyOf(listeners).forEach(SessionListener::sessionLost);
+            acceptRequests();
+        });
+        if (!requests.hasUnsentWrites() && listeners.isEmpty()) {
+            cancel(retryTimer);
+            phase = Phase.IDLE;
+            monitor.closed(ConnectionMonitor.Stream.SESSION);
+        }
+        sent.forEach(write -> write.fail("the session ended before the registry answered"));
+    }
+
+    // ---- sending ----------------------------------------------------------------------------------------------------
+
+    private void sendPending() {
+        NodeStream<ClientFrame, EncodedServerFrame> to = stream;
+        if (phase != Phase.OPEN || to == null) {
+            return;
+        }
+        boolean answerWasDue = isAnswerDue();
+        while (to.isReady()) {
+            ClientFrame.Builder frame = ClientFrame.newBuilder();
+            if (!requests.fill(frame, history)) {
+                return;
+            }
+            to.send(frame.build());
+            if (!answerWasDue) {
+                leaderProbe.answerExpected(to.address());
+                answerWasDue = true;
+            }
+        }
+    }
+
+    // ---- keep-alives ------------------------------------------------------------------------------------------------
+
+    private void sendKeepAlive(NodeStream<ClientFrame, EncodedServerFrame> to) {
+        if (to != stream || phase != Phase.OPEN) {
+            return;
+        }
+        Duration interval = lease.ttl().dividedBy(3);
+        if (!lease.isSilent()) {
+            to.expectFrameWithin(interval);
+        }
+        lease.keepAliveSent();
+        to.send(ClientFrame.newBuilder()
+                .setKeepAlive(true)
+                .setAckBelow(requests.ackBelow())
+                .build());
+        loop.schedule(interval, () -> sendKeepAlive(to));
+    }
+
+    private void keepAliveAcknowledged(NodeStream<ClientFrame, EncodedServerFrame> from, int unknownLeases) {
+        if (unknownLeases > 0) {
+            endStream(ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, "the lease of session " + id + " ended"));
+            return;
+        }
+        if (requests.areWritesAnswered()) {
+            // While writes are unanswered, only their answers prove that the stream works.
+            resetFailures();
+        }
+        lease.acknowledged().ifPresent(roundTrip -> {
+            route.keepAliveAnswered(roundTrip);
+            listeners.forEach(SessionListener::keepAliveAcknowledged);
+        });
+        if (errorAfterKeepAlive != null) {
+            endStream(errorAfterKeepAlive);
+        } else if (route.wantsLeader()) {
+            returnToLeader(from);
+        } else if (!route.isRecovering()) {
+            rehoming.check(from, () -> reconnect(from));
+        }
+    }
+
+    private void reconnect(NodeStream<ClientFrame, EncodedServerFrame> working) {
+        working.cancel();
+        requests.streamEnded();
+        connect();
+    }
+
+    /** Leaves a node that only forwards the session as soon as the leader can be reached again. */
+    private void returnToLeader(NodeStream<ClientFrame, EncodedServerFrame> from) {
+        String leader = nodePool.reportedLeader();
+        if (!leader.equals(from.address()) && nodePool.isUsable(leader) && !route.isRecovering()) {
+            Futures.whenDone(
+                    fetchLeader.apply(leader),
+                    (named, failure) -> loop.execute(() -> {
+                        if (from == stream && leader.equals(named)) {
+                            moveToLeader(leader);
+                        }
+                    }));
+        }
+    }
+
+    private static void cancel(EventLoop.@Nullable Timer timer) {
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+}

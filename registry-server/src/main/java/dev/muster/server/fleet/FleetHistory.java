@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.fleet;
+
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
+import dev.muster.core.Limits;
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import dev.muster.v1.Coverage;
+import dev.muster.v1.Event;
+import dev.muster.v1.EventType;
+import dev.muster.v1.Instance;
+import java.time.Duration;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What the events of the last day say about instances, and how much of that day they cover. Not thread-safe. */
+final class FleetHistory {
+    static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+
+    private static final int MAX_LOSSES = 50_000;
+    private static final int MAX_TRANSITIONS = 100_000;
+
+    /** Texts of the core, which feature levels keep fixed. */
+    private static final Pattern CLOCK_JUMP = Pattern.compile(" to (\\d{1,18}) ms");
+
+    private static final String UPDATE_BY_REQUEST = "updated";
+
+    private final int maxLosses;
+    private final Losses losses;
+    private final Timeline timeline;
+    private final Interner<ServiceName> services = Interners.newWeakInterner();
+
+    private long sequence;
+    private long eventMillis;
+    private long nowMillis;
+
+    /** The newest gap in the history: when it ends, why it is there, and its last event if another node may have that. */
+    private long gapMillis;
+
+    private String gapReason = "";
+    private long gapSequence;
+
+    FleetHistory() {
+        this(MAX_LOSSES, MAX_TRANSITIONS);
+    }
+
+    FleetHistory(int maxLosses, int maxTransitions) {
+        this.maxLosses = maxLosses;
+        this.losses = new Losses(maxLosses);
+        this.timeline = new Timeline(maxTransitions);
+    }
+
+    /** Adds the next event that the node has. */
+    void add(Event event, long wallMillis) {
+        eventMillis = Math.max(eventMillis, timeOf(event, wallMillis));
+        if (event.getSequence() != sequence + 1) {
+            // The missing events may have ended any loss.
+            losses.forgetUntil(eventMillis);
+            gap("this node does not have the earlier events", event.getSequence() - 1);
+        }
+        sequence = event.getSequence();
+        if (event.getType() == EventType.EVENT_TYPE_RESTORED) {
+            gap("the registry was restored from a backup", 0);
+        } else if (event.hasKey()) {
+            InstanceName name = InstanceName.of(event.getKey());
+            if (!Inventory.isLock(name)) {
+                addAbout(new InstanceName(services.intern(name.service()), name.id()), event);
+            }
+        }
+    }
+
+    /**
+     * After all nodes were off, the clock of the registry catches up by an hour with each change. By that clock the losses at the
+     * start would be days old at once.
+     */
+    private static long timeOf(Event event, long wallMillis) {
+        if (event.getType() == EventType.EVENT_TYPE_CLOCK_JUMP) {
+            Matcher jump = CLOCK_JUMP.matcher(event.getCause());
+            long leaderMillis = jump.find() ? Long.parseLong(jump.group(1)) : Long.MAX_VALUE;
+            if (leaderMillis <= wallMillis + Limits.MAX_CLOCK_STEP_MILLIS) {
+                return leaderMillis;
+            }
+        }
+        return event.getTimeMillis();
+    }
+
+    private void gap(String reason, long lastMissing) {
+        gapMillis = eventMillis;
+        gapReason = reason;
+        gapSequence = lastMissing;
+        timeline.forgetUntil(eventMillis);
+    }
+
+    private void addAbout(InstanceName name, Event event) {
+        Instance past = event.getPast().getInstance();
+        Supplier<Profile> last = () -> event.hasPast() ? Profile.of(past) : timeline.lastProfile(name);
+        boolean wasLost = losses.counts(name);
+        losses.add(name, event, eventMillis, last);
+        boolean isLost = losses.counts(name);
+        // Such an update changes neither version nor host.
+        boolean looksTheSame =
+                past.getStatus() == event.getStatus() && event.getCause().equals(UPDATE_BY_REQUEST);
+        if ((event.hasPast() && !looksTheSame) || wasLost != isLost) {
+            timeline.add(new Transition(
+                    name, eventMillis, past.getStatus(), event.getStatus(), last.get(), wasLost, isLost));
+        }
+    }
+
+    /** Sets the present, and forgets what is a day older. A wrong clock of this node moves it by an hour at most. */
+    void advance(long registryMillis, long wallMillis) {
+        long known = Math.max(registryMillis, eventMillis);
+        nowMillis = Math.max(known, Math.min(wallMillis, known + Limits.MAX_CLOCK_STEP_MILLIS));
+        losses.forgetUntil(nowMillis - DAY_MILLIS);
+        timeline.forgetUntil(nowMillis - DAY_MILLIS);
+    }
+
+    Coverage coverage() {
+        Coverage.Builder coverage = Coverage.newBuilder().setNowMillis(nowMillis);
+        long from = Math.max(gapMillis, losses.droppedUntil());
+        if (from <= nowMillis - DAY_MILLIS) {
+            return coverage.setComplete(true)
+                    .setFromMillis(nowMillis - DAY_MILLIS)
+                    .build();
+        }
+        String limit = from == gapMillis
+                ? gapReason
+                : "a node lists only the newest " + maxLosses + " losses, or fewer large ones";
+        return coverage.setFromMillis(from).setLimit(limit).build();
+    }
+
+    /** Of the last event; 0 if there is none. */
+    long sequence() {
+        return sequence;
+    }
+
+    /** An event with which the journal would cover more; 0 if there is none. */
+    long missingSequence() {
+        return gapMillis > nowMillis - DAY_MILLIS ? gapSequence : 0;
+    }
+
+    long nowMillis() {
+        return nowMillis;
+    }
+
+    Losses losses() {
+        return losses;
+    }
+
+    Timeline timeline() {
+        return timeline;
+    }
+}

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.fleet;
+
+import com.google.protobuf.Message;
+import dev.muster.bridge.RunningCheckers;
+import dev.muster.core.apply.AccessGate;
+import dev.muster.core.RegistryState;
+import dev.muster.core.access.Resource;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.lease.Lease;
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import dev.muster.server.check.CheckState;
+import dev.muster.v1.Header;
+import dev.muster.v1.InstanceKey;
+import dev.muster.v1.Permission;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The fleet at one revision, as far as one caller may see it. Valid only while {@link Fleet#read} computes the answer. */
+public final class VisibleFleet {
+    private final RegistryState state;
+    private final Header header;
+    private final String identity;
+    private final Inventory inventory;
+    private final FleetHistory journal;
+    private final RunningCheckers checkers;
+
+    VisibleFleet(RegistryState state, Header header, String identity, Inventory inventory, FleetHistory journal) {
+        this.state = state;
+        this.header = header;
+        this.identity = identity;
+        this.inventory = inventory;
+        this.journal = journal;
+        this.checkers = new RunningCheckers(state);
+    }
+
+    /** Selects services by the fields of a request, either of which may be empty. */
+    static Predicate<ServiceName> scope(String namespace, String service) {
+        return service.isEmpty()
+                ? name -> namespace.isEmpty() || namespace.equals(name.namespace())
+                : ServiceName.of(namespace, service)::equals;
+    }
+
+    /** Leaves out the instances of which this node knows that they are no losses. Ignores permissions. */
+    public List<InstanceKey> possibleLosses(List<InstanceKey> keys) {
+        boolean knowsAll = journal.coverage().getComplete();
+        return keys.stream()
+                .filter(key -> !knowsAll || journal.losses().contains(InstanceName.of(key)))
+                .toList();
+    }
+
+    Header header() {
+        return header;
+    }
+
+    FleetHistory journal() {
+        return journal;
+    }
+
+    /** Returns the services that have an instance, or a loss that counts. */
+    List<Tally<ServiceName>> services(Predicate<ServiceName> scope) {
+        Map<ServiceName, List<Loss>> lost = losses(scope)
+                .filter(Loss::counts)
+                .collect(Collectors.groupingBy(loss -> loss.name().service(), HashMap::new, Collectors.toList()));
+        List<Tally<ServiceName>> services = new ArrayList<>();
+        for (ServiceEntry service : state.catalog().services()) {
+            ServiceName name = service.name();
+            List<Inventory.Item> items = scope.test(name) ? items(name) : List.of();
+            if (!items.isEmpty() && allows(Permission.PERMISSION_READ, name)) {
+                services.add(Tally.of(this, name, items, Objects.requireNonNullElse(lost.remove(name), List.of())));
+            }
+        }
+        lost.forEach((name, losses) -> services.add(Tally.of(this, name, List.of(), losses)));
+        return services;
+    }
+
+    /** Returns the losses, also acknowledged ones, the oldest one first. */
+    Stream<Loss> losses(Predicate<ServiceName> scope) {
+        return journal.losses().all().stream()
+                .filter(loss -> scope.test(loss.name().service())
+                        && allows(Permission.PERMISSION_READ, loss.name().service())
+                        && state.catalog().instance(loss.name()) == null);
+    }
+
+    List<Inventory.Item> items(ServiceName name) {
+        return inventory.of(name);
+    }
+
+    boolean isDown(ServiceName name) {
+        return items(name).stream().noneMatch(Inventory.Item::getsCalls);
+    }
+
+    long revision(ServiceName name) {
+        ServiceEntry service = state.catalog().service(name);
+        return service == null ? 0 : service.revision();
+    }
+
+    /** Returns 0 if the instance is not held. */
+    long heldSince(Inventory.Item item) {
+        Lease lease = state.leases().heldCount() == 0
+                ? null
+                : state.leases().get(item.instance().lease());
+        return lease == null ? 0 : lease.heldSinceMillis();
+    }
+
+    /** Returns null if the instance has no check. */
+    @Nullable
+    CheckState check(Inventory.Item item) {
+        return item.check() == null
+                        || checkers.cover(
+                                item.checkGroup(), item.instance().key().service())
+                ? item.check()
+                : CheckState.UNATTENDED;
+    }
+
+    void checkPermission(Message request) {
+        AccessGate.check(state.access(), identity, request);
+    }
+
+    boolean mayChange(ServiceName name) {
+        return allows(Permission.PERMISSION_REGISTER, name);
+    }
+
+    /** How many of the losses the caller may still acknowledge. */
+    int permitted(List<Loss> losses) {
+        return (int) losses.stream()
+                .filter(loss -> loss.counts() && mayChange(loss.name().service()))
+                .count();
+    }
+
+    boolean mayOperate() {
+        return state.access().allowsAny(identity, Permission.PERMISSION_OPERATE);
+    }
+
+    private boolean allows(Permission permission, ServiceName name) {
+        return state.access().allows(identity, permission, new Resource(name.namespace(), name.service()));
+    }
+}
