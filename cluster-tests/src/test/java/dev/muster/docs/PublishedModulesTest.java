@@ -66,28 +66,4 @@ final class PublishedModulesTest {
                         field -> assertThat(parent.values("/project/" + field)).hasSize(1));
     }
 
-    private record Pom(org.w3c.dom.Document xml) {
-        static Pom read(Path file) {
-            try {
-                return new Pom(DocumentBuilderFactory.newInstance()
-                        .newDocumentBuilder()
-                        .parse(file.toFile()));
-            } catch (IOException | SAXException | ParserConfigurationException e) {
-                throw new IllegalStateException(file + " cannot be read", e);
-            }
-        }
-
-        /** Returns the texts of the elements that match an XPath expression. */
-        List<String> values(String path) {
-            try {
-                NodeList found =
-                        (NodeList) XPathFactory.newInstance().newXPath().evaluate(path, xml, XPathConstants.NODESET);
-                return IntStream.range(0, found.getLength())
-                        .mapToObj(i -> found.item(i).getTextContent())
-                        .toList();
-            } catch (XPathExpressionException e) {
-                throw new IllegalArgumentException(path, e);
-            }
-        }
-    }
 }
