@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.compatibility;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.document.Problems;
 import dev.muster.config.site.FailoverReport;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.site.SiteReport;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.ServiceName;
 import dev.muster.sync.sites.Site;
 import dev.muster.sync.sites.Sites;

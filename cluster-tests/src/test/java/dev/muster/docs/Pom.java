@@ -1,21 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.docs;
 
-import static java.util.stream.Collectors.toMap;
-import static java.util.stream.Collectors.toSet;
-import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import javax.xml.xpath.XPathConstants;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
-import org.junit.jupiter.api.Test;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
@@ -23,9 +17,8 @@ import org.xml.sax.SAXException;
 record Pom(org.w3c.dom.Document xml) {
     static Pom read(Path file) {
         try {
-            return new Pom(DocumentBuilderFactory.newInstance()
-                    .newDocumentBuilder()
-                    .parse(file.toFile()));
+            return new Pom(
+                    DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(file.toFile()));
         } catch (IOException | SAXException | ParserConfigurationException e) {
             throw new IllegalStateException(file + " cannot be read", e);
         }

@@ -5,20 +5,10 @@ import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
-import javax.xml.xpath.XPathConstants;
-import javax.xml.xpath.XPathExpressionException;
-import javax.xml.xpath.XPathFactory;
 import org.junit.jupiter.api.Test;
-import org.w3c.dom.NodeList;
-import org.xml.sax.SAXException;
 
 /** Checks the POMs of the modules that users get from a Maven repository. */
 final class PublishedModulesTest {
@@ -65,5 +55,4 @@ final class PublishedModulesTest {
                 .allSatisfy(
                         field -> assertThat(parent.values("/project/" + field)).hasSize(1));
     }
-
 }

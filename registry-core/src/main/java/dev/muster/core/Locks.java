@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import dev.muster.core.catalog.InstanceRecord;
-import dev.muster.core.catalog.ServiceEntry;
-import dev.muster.core.lease.Lease;
-import dev.muster.core.lock.LockHolds;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
-import dev.muster.v1.EventType;
 
 /**
  * The names of locks. A lock is the instance {@code holder} of a service in
@@ -36,5 +31,4 @@ public final class Locks {
     public static boolean isLock(InstanceName key) {
         return key.service().namespace().equals(NAMESPACE) && key.id().equals(HOLDER);
     }
-
 }

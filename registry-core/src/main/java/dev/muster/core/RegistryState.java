@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import dev.muster.core.catalog.InstanceRecord;
-import dev.muster.core.lease.Lease;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.Catalog;
+import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.event.EventRing;
 import dev.muster.core.event.OpenPairs;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.keyspace.Keyspaces;
+import dev.muster.core.lease.Lease;
 import dev.muster.core.lease.Leases;
 import dev.muster.core.lock.LockHolds;
 import dev.muster.core.session.KeyedResults;
@@ -134,7 +134,9 @@ public final class RegistryState {
         return catalog;
     }
 
-    public Leases leases() { return leases; }
+    public Leases leases() {
+        return leases;
+    }
 
     /** Whether the lease of the instance has expired but is held by the expiry budget. */
     public boolean isHeld(InstanceRecord instance) {

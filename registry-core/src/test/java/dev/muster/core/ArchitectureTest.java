@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import dev.muster.core.validation.Validation;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -15,6 +14,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import dev.muster.core.validation.Validation;
 import dev.muster.support.PackageRules;
 import java.util.List;
 
@@ -113,7 +113,7 @@ final class ArchitectureTest {
         noClasses()
                 .that()
                 .resideInAnyPackage("dev.muster.core", "dev.muster.core.validation", "dev.muster.core.apply")
-.should()
+                .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(inCore(FORMATS))
                 .check(classes);

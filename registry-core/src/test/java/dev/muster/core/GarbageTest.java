@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import dev.muster.core.apply.Registry;
-import dev.muster.core.apply.Outcome;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -10,6 +8,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import dev.muster.core.apply.Outcome;
+import dev.muster.core.apply.Registry;
 import dev.muster.internal.v1.Command;
 import dev.muster.support.Seeds;
 import dev.muster.v1.Instance;

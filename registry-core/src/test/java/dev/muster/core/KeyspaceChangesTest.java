@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import dev.muster.core.apply.Registry;
-import dev.muster.core.apply.Outcome;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.core.apply.Outcome;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.keyspace.KeyRange;
 import dev.muster.core.keyspace.Keyspace;
 import dev.muster.core.keyspace.Uint128;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import dev.muster.core.apply.Registry;
-import dev.muster.core.apply.Outcome;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.core.apply.Outcome;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.Endpoint;

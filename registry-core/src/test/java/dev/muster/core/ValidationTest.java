@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
-import dev.muster.core.validation.Validation;
-import dev.muster.core.apply.Registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.UnknownFieldSet;
+import dev.muster.core.apply.Registry;
+import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.Change;

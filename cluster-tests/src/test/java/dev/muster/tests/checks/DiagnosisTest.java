@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.checks;
 
-import dev.muster.config.system.SystemNames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.InProcessCli;
@@ -11,7 +10,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.system.SystemNames;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import java.nio.file.Path;

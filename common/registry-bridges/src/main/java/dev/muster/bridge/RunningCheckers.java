@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge;
 
-import dev.muster.config.system.SystemNames;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import dev.muster.config.check.Checkers;
 import dev.muster.config.check.ServicePatterns;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;

@@ -2,8 +2,8 @@
 package dev.muster.bridge;
 
 import com.google.protobuf.Message;
-import dev.muster.core.apply.AccessGate;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.name.InstanceName;

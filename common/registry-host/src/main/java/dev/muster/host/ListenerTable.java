@@ -44,12 +44,20 @@ public final class ListenerTable {
     }
 
     /** Reads the tables of the kernel. The result is empty on other systems than Linux. */
-    public static ListenerTable read(int port) throws IOException { List<String> lines = new ArrayList<>(); for (Path file : FILES) { if (Files.isReadable(file)) { lines.addAll(Files.readAllLines(file)); } }
-return new ListenerTable(lines, port);
+    public static ListenerTable read(int port) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (Path file : FILES) {
+            if (Files.isReadable(file)) {
+                lines.addAll(Files.readAllLines(file));
+            }
+        }
+        return new ListenerTable(lines, port);
     }
 
     /** Returns the local addresses of the sockets, those of IPv4 first. */
-    public List<InetAddress> addresses() { return listeners.stream().map(Listener::address).toList(); }
+    public List<InetAddress> addresses() {
+        return listeners.stream().map(Listener::address).toList();
+    }
 
     /** Returns the sockets that get the connections to these addresses of this host, as the kernel names them: {@code socket:[INODE]}. */
     public Set<String> socketsAt(List<InetAddress> addresses) {

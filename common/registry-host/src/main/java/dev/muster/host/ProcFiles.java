@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.host;
 
-import java.util.List;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,7 +24,7 @@ public final class ProcFiles {
     private static final int THREADS = 17;
     private static final int STARTED = 19;
 
-private final Path proc;
+    private final Path proc;
 
     /**
      * A process that has not ended.
@@ -35,7 +35,9 @@ private final Path proc;
     public record Stat(long id, long parent, long group, long session, long started, boolean stopped, String name) {}
 
     /** {@code proc} is the mount point, usually {@code /proc}. */
-    public ProcFiles(Path proc) { this.proc = proc; }
+    public ProcFiles(Path proc) {
+        this.proc = proc;
+    }
 
     public Set<Long> ids() {
         String[] names = proc.toFile().list();
@@ -63,14 +65,17 @@ private final Path proc;
         return Optional.of(new Stat(
                 id,
                 Long.parseLong(fields[PARENT]),
-                Long.parseLong(fields[GROUP]), Long.parseLong(fields[SESSION]),
+                Long.parseLong(fields[GROUP]),
+                Long.parseLong(fields[SESSION]),
                 Long.parseLong(fields[STARTED]),
                 fields[STATE].equals("T"),
                 stat.substring(stat.indexOf('(') + 1, endOfName)));
     }
 
-/** The entries {@code NAME=value} with which the process has started. */
-    public List<String> environment(long id) { return List.of(read(id, "environ").split("\0", -1)); }
+    /** The entries {@code NAME=value} with which the process has started. */
+    public List<String> environment(long id) {
+        return List.of(read(id, "environ").split("\0", -1));
+    }
 
     /** Returns no text if the process has ended, or if the file is only for another user. */
     public String read(long id, String file) {

@@ -2,8 +2,8 @@
 package dev.muster.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;

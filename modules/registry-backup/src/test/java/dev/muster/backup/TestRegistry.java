@@ -2,9 +2,9 @@
 package dev.muster.backup;
 
 import dev.muster.core.Limits;
+import dev.muster.core.RegistryState;
 import dev.muster.core.apply.Outcome;
 import dev.muster.core.apply.Registry;
-import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.internal.v1.Command;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
-import dev.muster.cli.context.Connector;
 import dev.muster.cli.context.CommandSettings;
+import dev.muster.cli.context.Connector;
 import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Console;
 import dev.muster.client.MusterClient;

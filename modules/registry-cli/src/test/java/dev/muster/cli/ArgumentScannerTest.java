@@ -4,8 +4,8 @@ package dev.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.Shell.Run;
-import dev.muster.cli.context.Context;
 import dev.muster.cli.context.CommandSettings;
+import dev.muster.cli.context.Context;
 import dev.muster.cli.output.Console;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -4,9 +4,9 @@ package dev.muster.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.cli.Shell.Run;
-import dev.muster.cli.context.ExitMapper;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.CommandSettings;
+import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.context.ExitMapper;
 import dev.muster.cli.output.Console;
 import dev.muster.cli.output.Format;
 import dev.muster.client.MusterException.Reason;

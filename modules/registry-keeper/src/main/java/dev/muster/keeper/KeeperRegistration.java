@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.system.SystemNames;
 import java.util.regex.Pattern;
 
 /**
@@ -17,8 +17,6 @@ final class KeeperRegistration {
 
     /** The remedy if another keeper uses the same host name. */
     static final String REMEDY = "give each keeper another --host";
-
-    
 
     /** A valid endpoint host: a DNS name whose last label is not a number. */
     private static final Pattern DNS_NAME = Pattern.compile(

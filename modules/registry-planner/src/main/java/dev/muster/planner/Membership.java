@@ -75,14 +75,14 @@ final class Membership {
 
     private Cluster founded() {
         if (request.command() != Command.UP) {
-            throw plan.refuse(
-                    "there is no node on " + PlanBuilder.names(survey.hosts()) + " (expected: the hosts of a cluster); to"
-                            + " install a new cluster, run: hosts.sh up " + PlanBuilder.names(survey.hosts()));
+            throw plan.refuse("there is no node on " + PlanBuilder.names(survey.hosts())
+                    + " (expected: the hosts of a cluster); to" + " install a new cluster, run: hosts.sh up "
+                    + PlanBuilder.names(survey.hosts()));
         }
         List<Cluster.Seat> seats = new ArrayList<>();
         for (Host host : survey.hosts()) {
-            PeerEntry member =
-                    new PeerEntry("n" + (seats.size() + 1), survey.endpointOf(host, PeerEntry.DEFAULT_PORT), host.name());
+            PeerEntry member = new PeerEntry(
+                    "n" + (seats.size() + 1), survey.endpointOf(host, PeerEntry.DEFAULT_PORT), host.name());
             seats.add(new Cluster.Seat(host, member, Optional.empty()));
             requireNoData(host, plan);
         }
@@ -191,7 +191,8 @@ final class Membership {
                     + "); to change \"peers\" on all hosts, run: hosts.sh restart "
                     + String.join(" ", request.hosts()));
         }
-        return new Cluster.Seat(host, new PeerEntry(known.node(), endpoint, host.name()), Optional.of(known.endpoint()));
+        return new Cluster.Seat(
+                host, new PeerEntry(known.node(), endpoint, host.name()), Optional.of(known.endpoint()));
     }
 
     /** Reports hosts that cannot resolve the name in {@code peers}. That does not mean that the named host has moved. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.Rejection;
 import dev.muster.core.Limits;
+import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.access.AccessControl.Identity;
 import dev.muster.core.access.BuiltInRoles;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.validation.Validation;
-import dev.muster.core.Rejection;
-import dev.muster.core.Quota;
 import dev.muster.core.Limits;
+import dev.muster.core.Quota;
+import dev.muster.core.Rejection;
+import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.NodeReport;
 import dev.muster.internal.v1.RaiseFeatureLevel;
 import dev.muster.internal.v1.SetQuota;

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.validation.Validation;
-import dev.muster.core.RegistryState;
-import dev.muster.core.Quota;
-import dev.muster.core.Limits;
 import dev.muster.core.EpochPosition;
+import dev.muster.core.Limits;
+import dev.muster.core.Quota;
+import dev.muster.core.RegistryState;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
@@ -21,6 +20,7 @@ import dev.muster.core.name.InstanceName;
 import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Session;
 import dev.muster.core.session.Sessions;
+import dev.muster.core.validation.Validation;
 import dev.muster.core.wire.WireWriter;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;

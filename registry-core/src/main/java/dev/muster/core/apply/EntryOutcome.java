@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.RegistryState;
-import dev.muster.core.Limits;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.muster.core.Limits;
+import dev.muster.core.RegistryState;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.wire.WireWriter;
 import dev.muster.internal.v1.Command;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.Rejection;
 import dev.muster.core.Limits;
-import dev.muster.core.validation.KeyspaceValidation;
+import dev.muster.core.Rejection;
 import dev.muster.core.keyspace.KeyRange;
 import dev.muster.core.keyspace.Keyspace;
 import dev.muster.core.keyspace.KeyspaceSpec;
 import dev.muster.core.keyspace.Uint128;
 import dev.muster.core.session.Session;
+import dev.muster.core.validation.KeyspaceValidation;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.v1.CreateKeyspaceRequest;
 import dev.muster.v1.CreateKeyspaceResponse;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.validation.Validation;
 import dev.muster.core.Rejection;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.session.Session;
+import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.ExpireLeases;
 import dev.muster.internal.v1.ResumeLeases;
 import dev.muster.internal.v1.SweepLeases;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.Rejection;
-import dev.muster.core.Locks;
-import dev.muster.core.LockState;
 import dev.muster.core.Limits;
+import dev.muster.core.LockState;
+import dev.muster.core.Locks;
+import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.lock.EventBudget;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.Rejection;
-import dev.muster.core.RegistryState;
 import dev.muster.core.Quota;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.core.catalog.ServiceEntry;

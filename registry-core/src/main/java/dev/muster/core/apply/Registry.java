@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.Rejection;
-import dev.muster.core.RegistryState;
-import dev.muster.core.Quota;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
+import dev.muster.core.Quota;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
 import dev.muster.core.wire.WireWriter;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.Error;

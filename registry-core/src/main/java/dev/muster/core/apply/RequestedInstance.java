@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.validation.Validation;
-import dev.muster.core.Rejection;
-import dev.muster.core.Limits;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.muster.core.Limits;
+import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceReader;
 import dev.muster.core.catalog.InstanceValues;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.core.validation.Validation;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
 

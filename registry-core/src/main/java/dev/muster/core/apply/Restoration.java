@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.RegistryState;
 import dev.muster.core.EpochPosition;
+import dev.muster.core.RegistryState;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.session.Sessions;
 import dev.muster.internal.v1.Genesis;

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
-import dev.muster.core.Rejection;
-import dev.muster.core.Locks;
 import dev.muster.core.Limits;
+import dev.muster.core.Locks;
+import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.lock.LockHolds;
 import dev.muster.core.name.InstanceName;
-import dev.muster.core.name.ServiceName;
 import dev.muster.v1.EventType;
 
 /**

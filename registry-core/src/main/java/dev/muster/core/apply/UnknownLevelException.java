@@ -2,6 +2,7 @@
 package dev.muster.core.apply;
 
 import dev.muster.core.Limits;
+
 /**
  * The log activates a feature level that this version does not support. This version cannot apply the following
  * commands.

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.validation;
 
-import dev.muster.core.Rejection;
 import dev.muster.core.Limits;
+import dev.muster.core.Rejection;
+
 /**
  * Validates the host of an endpoint from feature level 2 on. A host is a DNS name, an IPv4 address or an IPv6 address,
  * without port, zone id and brackets. Stateless, thus thread-safe.

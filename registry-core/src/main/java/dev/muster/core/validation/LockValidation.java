@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.validation;
 
-import dev.muster.core.Rejection;
-import dev.muster.core.Locks;
-import dev.muster.core.Limits;
 import com.google.protobuf.MessageOrBuilder;
+import dev.muster.core.Limits;
+import dev.muster.core.Locks;
+import dev.muster.core.Rejection;
 import dev.muster.v1.AcquireLockRequest;
 import dev.muster.v1.ListLocksRequest;
 import dev.muster.v1.ReleaseLockRequest;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.validation;
 
-import dev.muster.core.Rejection;
 import dev.muster.core.Limits;
+import dev.muster.core.Rejection;
 import dev.muster.core.name.ServiceName;
 
 /**

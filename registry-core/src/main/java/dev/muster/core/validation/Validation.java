@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.validation;
 
-import dev.muster.core.Rejection;
-import dev.muster.core.Quota;
-import dev.muster.core.Locks;
-import dev.muster.core.Limits;
 import com.google.protobuf.MessageOrBuilder;
+import dev.muster.core.Limits;
+import dev.muster.core.Locks;
+import dev.muster.core.Quota;
+import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceValues;
 import dev.muster.core.name.InstanceName;
 import dev.muster.internal.v1.Command;

@@ -3,9 +3,9 @@ package dev.muster.core.compatibility;
 
 import com.google.protobuf.ByteString;
 import dev.muster.core.Limits;
+import dev.muster.core.RegistryState;
 import dev.muster.core.apply.Outcome;
 import dev.muster.core.apply.Registry;
-import dev.muster.core.RegistryState;
 import dev.muster.core.compatibility.RecordedLog.Entry;
 import dev.muster.core.compatibility.RecordedLog.Hashes;
 import dev.muster.core.compatibility.RecordedLog.Step;

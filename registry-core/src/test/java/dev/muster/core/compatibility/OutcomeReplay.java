@@ -3,10 +3,10 @@ package dev.muster.core.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.core.RegistryState;
 import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.apply.Outcome;
 import dev.muster.core.apply.Registry;
-import dev.muster.core.RegistryState;
 import dev.muster.core.compatibility.RecordedOutcomes.Checksum;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.log.EntryCodec;

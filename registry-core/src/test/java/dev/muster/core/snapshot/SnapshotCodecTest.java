@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.core.Commands;
 import dev.muster.core.Limits;
-import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryInvariants;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.snapshot.SnapshotCodec.Position;

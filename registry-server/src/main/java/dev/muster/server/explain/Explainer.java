@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.explain;
 
-import java.util.function.Predicate;
 import com.google.common.collect.Lists;
 import dev.muster.answer.Elements;
 import dev.muster.answer.ListMessage;
@@ -11,7 +10,6 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.history.EventHistory;
-import dev.muster.server.rpc.access.Visibility;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventFilter;
 import dev.muster.v1.EventType;
@@ -22,6 +20,7 @@ import dev.muster.v1.LookupRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**

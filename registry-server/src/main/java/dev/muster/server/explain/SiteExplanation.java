@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.explain;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.site.SiteReport;
 import dev.muster.config.site.SiteState;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.name.InstanceName;

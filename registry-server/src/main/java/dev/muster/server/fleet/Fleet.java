@@ -71,8 +71,8 @@ public final class Fleet {
             throw unavailable("this node already works on " + MAX_OPEN_REQUESTS + " requests about the fleet");
         }
         CompletableFuture<Round> turn = new CompletableFuture<>();
-        CompletableFuture<R> result = turn.thenApply(round -> answer.apply(
-                new VisibleFleet(round.state(), round.state().header(ageMillis), identity, round.inventory(), journal)));
+        CompletableFuture<R> result = turn.thenApply(round -> answer.apply(new VisibleFleet(
+                round.state(), round.state().header(ageMillis), identity, round.inventory(), journal)));
         var unused = result.whenComplete((value, failure) -> openRequests.release());
         loop.execute(() -> {
             waiting.add(turn);

@@ -20,10 +20,12 @@ public final class HostList {
 
     public static ListHostsResponse answer(VisibleFleet view, ListHostsRequest request) {
         String text = ServiceName.lowerCase(request.getContains());
-        List<Tally<String>> matching = hosts(view, view.services(VisibleFleet.scope(request.getNamespace(), ""))).stream()
-                .filter(host -> host.name().contains(text))
-                .filter(host -> request.getHost().isEmpty() || HostMatching.same(request.getHost(), host.name()))
-                .toList();
+        List<Tally<String>> matching =
+                hosts(view, view.services(VisibleFleet.scope(request.getNamespace(), ""))).stream()
+                        .filter(host -> host.name().contains(text))
+                        .filter(host ->
+                                request.getHost().isEmpty() || HostMatching.same(request.getHost(), host.name()))
+                        .toList();
         Page<FleetHost> page = Page.of(
                 Tally.select(matching, request.getConditionsList()),
                 host -> host.place(request.getOrder()),

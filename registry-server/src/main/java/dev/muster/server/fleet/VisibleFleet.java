@@ -3,9 +3,9 @@ package dev.muster.server.fleet;
 
 import com.google.protobuf.Message;
 import dev.muster.bridge.RunningCheckers;
-import dev.muster.core.apply.AccessGate;
 import dev.muster.core.RegistryState;
 import dev.muster.core.access.Resource;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.name.InstanceName;

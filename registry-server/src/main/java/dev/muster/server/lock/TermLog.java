@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.lock;
 
-import dev.muster.core.apply.CommandResult;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.CommandResult;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.metrics;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.config.site.FailoverReport;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.site.SiteReport;
 import dev.muster.config.site.SiteState;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;

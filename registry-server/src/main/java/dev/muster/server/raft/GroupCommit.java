@@ -2,8 +2,8 @@
 package dev.muster.server.raft;
 
 import com.google.protobuf.ByteString;
-import dev.muster.core.apply.CommandResult;
 import dev.muster.core.Limits;
+import dev.muster.core.apply.CommandResult;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;

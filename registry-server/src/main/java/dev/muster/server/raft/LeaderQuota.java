@@ -2,8 +2,8 @@
 package dev.muster.server.raft;
 
 import dev.muster.core.Quota;
-import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.Registry;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
-import dev.muster.core.apply.CommandResult;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.CommandResult;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.server.replica.Leadership;

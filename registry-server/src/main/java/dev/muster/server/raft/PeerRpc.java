@@ -108,7 +108,8 @@ final class PeerRpc implements RaftServerRpc {
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
             throws IOException {
-        return call(FrameKind.START_ELECTION, request.getServerRequest(), request, StartLeaderElectionReplyProto.parser());
+        return call(
+                FrameKind.START_ELECTION, request.getServerRequest(), request, StartLeaderElectionReplyProto.parser());
     }
 
     @Override
@@ -118,11 +119,12 @@ final class PeerRpc implements RaftServerRpc {
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-        return call(FrameKind.INSTALL_SNAPSHOT, request.getServerRequest(), request, InstallSnapshotReplyProto.parser());
+        return call(
+                FrameKind.INSTALL_SNAPSHOT, request.getServerRequest(), request, InstallSnapshotReplyProto.parser());
     }
 
-    private <R extends MessageLite> R call(FrameKind kind, RaftRpcRequestProto header, MessageLite request, Parser<R> parser)
-            throws IOException {
+    private <R extends MessageLite> R call(
+            FrameKind kind, RaftRpcRequestProto header, MessageLite request, Parser<R> parser) throws IOException {
         RaftPeer peer = peers.get(RaftPeerId.valueOf(header.getReplyId()));
         if (peer == null) {
             throw new IOException(

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
-import dev.muster.core.apply.CommandResult;
 import dev.muster.core.Limits;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.CommandResult;
 import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;

@@ -2,8 +2,8 @@
 package dev.muster.server.raft;
 
 import dev.muster.core.Limits;
-import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;
 import dev.muster.internal.v1.Command;

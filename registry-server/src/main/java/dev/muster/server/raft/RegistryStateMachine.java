@@ -2,9 +2,9 @@
 package dev.muster.server.raft;
 
 import com.google.protobuf.UnsafeByteOperations;
-import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.apply.UnknownLevelException;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.log.EntryCodec;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.replica;
 
-import dev.muster.core.apply.CommandResult;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.CommandResult;
 import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.Result;

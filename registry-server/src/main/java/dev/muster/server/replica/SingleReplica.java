@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.replica;
 
+import dev.muster.core.RegistryState;
 import dev.muster.core.apply.Outcome;
 import dev.muster.core.apply.Registry;
-import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Stamp;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.xds.DiscoveryService;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.server.metrics.NodeMetrics;
-import dev.muster.server.peer.NodeConnector;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
-import dev.muster.server.replica.PartitionStreamCloser;
+import dev.muster.server.peer.NodeConnector;
 import dev.muster.server.replica.MajorityContact;
+import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.rpc.access.AccessDryRun;
 import dev.muster.server.rpc.access.AccessInterceptor;
 import dev.muster.server.rpc.access.AccessMonitor;
@@ -83,7 +83,8 @@ public final class RpcServices {
     private volatile IntSupplier clusterSize = () -> 0;
 
     /** {@code connector} creates the channels for calls that are forwarded to the leader. */
-    public RpcServices(RpcConfig config, LocalNode node, NodeMetrics metrics, Platform platform, NodeConnector connector) {
+    public RpcServices(
+            RpcConfig config, LocalNode node, NodeMetrics metrics, Platform platform, NodeConnector connector) {
         this.tls = config.tls();
         this.node = node;
         this.metrics = metrics;
@@ -180,7 +181,8 @@ public final class RpcServices {
         });
         metrics.followStatus(cluster::status);
         metrics.followKeepers(() -> {
-            ServiceEntry keepers = backend.replica().state().catalog().service(SystemNames.NAMESPACE, SystemNames.KEEPERS);
+            ServiceEntry keepers =
+                    backend.replica().state().catalog().service(SystemNames.NAMESPACE, SystemNames.KEEPERS);
             return keepers == null ? 0 : keepers.size();
         });
         metrics.followState(backend.replica()::state);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
-import dev.muster.config.system.SystemNames;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -10,6 +9,7 @@ import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
 import dev.muster.config.check.Checkers;
+import dev.muster.config.system.SystemNames;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.AccessRole;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
 import dev.muster.core.Quota;
-import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
 import dev.muster.core.access.AccessControl;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;

@@ -6,8 +6,8 @@ import static dev.muster.server.raft.Outcomes.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.core.apply.CommandResult;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.CommandResult;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;

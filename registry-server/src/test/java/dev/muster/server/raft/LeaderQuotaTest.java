@@ -4,10 +4,10 @@ package dev.muster.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
-import dev.muster.core.apply.Outcome;
 import dev.muster.core.Quota;
-import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.Outcome;
+import dev.muster.core.apply.Registry;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.OpenSession;

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RecoverArgumentsTest {
-    private static final RecoverArguments EXPECTED = new RecoverArguments(Path.of("left.backup"), Path.of("/data"), false);
+    private static final RecoverArguments EXPECTED =
+            new RecoverArguments(Path.of("left.backup"), Path.of("/data"), false);
 
     @ParameterizedTest
     @ValueSource(strings = {"left.backup --data /data", "--data /data left.backup", "--data=/data left.backup"})

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
-import dev.muster.config.system.SystemNames;
 import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.muster.config.site.Mirrors;
+import dev.muster.config.system.SystemNames;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.RegisterRequest;

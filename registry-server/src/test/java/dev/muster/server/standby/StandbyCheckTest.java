@@ -4,8 +4,8 @@ package dev.muster.server.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
-import dev.muster.core.apply.Registry;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.Registry;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.internal.v1.Command;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.log;
 
-import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.apply.UnknownLevelException;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.log;
 
+import dev.muster.core.Limits;
 import dev.muster.core.apply.CommandResult;
 import dev.muster.core.apply.EntryOutcome;
-import dev.muster.core.Limits;
 import dev.muster.core.log.EntryCodec;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Stamp;

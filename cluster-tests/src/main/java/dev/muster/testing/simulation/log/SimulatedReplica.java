@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.log;
 
-import dev.muster.core.apply.CommandResult;
-import dev.muster.core.apply.EntryOutcome;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.CommandResult;
+import dev.muster.core.apply.EntryOutcome;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.replica.Leadership;

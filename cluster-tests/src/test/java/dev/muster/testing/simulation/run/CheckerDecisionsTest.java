@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.run;
 
-import dev.muster.config.system.SystemNames;
 import static dev.muster.testing.simulation.run.CheckedSite.instance;
 import static dev.muster.testing.simulation.run.CheckedSite.key;
 import static java.time.Duration.ofMinutes;
@@ -16,6 +15,7 @@ import dev.muster.client.InstanceUpdate;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.Checkers;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.Limits;
 import dev.muster.support.Seeds;
 import dev.muster.testing.simulation.kernel.Host;

@@ -52,12 +52,16 @@ final class DiscoveryStream {
 
     /** The number of names that the client follows. */
     int names() {
-        return subscriptions.values().stream().mapToInt(ResourceSubscription::size).sum();
+        return subscriptions.values().stream()
+                .mapToInt(ResourceSubscription::size)
+                .sum();
     }
 
     /** An estimate of the memory that these names need. */
     long bytes() {
-        return subscriptions.values().stream().mapToLong(ResourceSubscription::bytes).sum();
+        return subscriptions.values().stream()
+                .mapToLong(ResourceSubscription::bytes)
+                .sum();
     }
 
     /**

@@ -343,7 +343,8 @@ final class DiscoveryServiceTest {
 
         client.send(ResourceType.CLUSTER, first, "a", "b");
 
-        assertThat(client.next().getResourcesList()).containsExactly(RouteResources.cluster("a"), RouteResources.cluster("b"));
+        assertThat(client.next().getResourcesList())
+                .containsExactly(RouteResources.cluster("a"), RouteResources.cluster("b"));
     }
 
     @Test

@@ -47,7 +47,8 @@ public final class NodeRules {
         if (self.isEmpty() && settings.usable(SettingKeys.NODE, SettingKeys.PEERS)) {
             settings.refuse(
                     SettingKeys.NODE,
-                    "one of peers: " + peers.stream().map(ConfiguredMember::name).collect(Collectors.joining(", ")));
+                    "one of peers: "
+                            + peers.stream().map(ConfiguredMember::name).collect(Collectors.joining(", ")));
         }
         return self.orElse(peers.get(0));
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.config.system;
 
-
 /** The service {@code muster/backup}, in which each folder with backups is an instance, and the keys of its metadata. */
 public final class BackupNames {
 
@@ -26,5 +25,5 @@ public final class BackupNames {
     /** Ends the id of the instances that stay when their process ends. */
     public static final String LAST = "-last";
 
-private BackupNames() {}
+    private BackupNames() {}
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.access;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.client.AccessAdmin;
@@ -9,6 +8,7 @@ import dev.muster.client.AccessRole;
 import dev.muster.client.AccessRule;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.config.site.Mirrors;
+import dev.muster.config.system.SystemNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
-import dev.muster.config.system.BackupNames;
-import dev.muster.config.system.SystemNames;
 import dev.muster.backup.BackupArchive.Whole;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.system.BackupNames;
+import dev.muster.config.system.SystemNames;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -45,14 +45,19 @@ final class BackupInstance {
 
     /** Describes the last good backup in such a folder. This instance has no lease, so it stays when the process ends. */
     static ServiceInstance last(Path folder, Duration interval, Whole backup) {
-        return withLastGood(describe(folder, idPrefix(host()), BackupNames.LAST).metadata(BackupNames.INTERVAL, interval.toString()), backup);
+        return withLastGood(
+                describe(folder, idPrefix(host()), BackupNames.LAST)
+                        .metadata(BackupNames.INTERVAL, interval.toString()),
+                backup);
     }
 
     /** Returns a copy with the time, the epoch and the revision of this backup. */
     static ServiceInstance withLastGood(ServiceInstance instance, Whole backup) {
         return instance.metadata(BackupNames.LAST_GOOD, backup.entry().time().toString())
                 .metadata(BackupNames.EPOCH, Long.toHexString(backup.summary().epochId()))
-                .metadata(BackupNames.REVISION, Long.toUnsignedString(backup.summary().revision()));
+                .metadata(
+                        BackupNames.REVISION,
+                        Long.toUnsignedString(backup.summary().revision()));
     }
 
     /** Uses only characters that are valid at each feature level. */

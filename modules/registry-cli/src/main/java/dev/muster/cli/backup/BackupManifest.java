@@ -2,8 +2,8 @@
 package dev.muster.cli.backup;
 
 import dev.muster.cli.context.CliException;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.CommandSettings;
+import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.YamlText;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
-import dev.muster.config.system.BackupNames;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.Deadline;
 import dev.muster.client.InstanceStatus;
@@ -9,6 +8,7 @@ import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.system.BackupNames;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
-import dev.muster.config.system.BackupNames;
-import dev.muster.config.system.SystemNames;
 import dev.muster.client.Consistency;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeStatus;
+import dev.muster.config.system.BackupNames;
+import dev.muster.config.system.SystemNames;
 
 /** Finds out which epoch a backup would have now. Its random id is new after each founding and each restore. Stateless. */
 final class ClusterEpoch {

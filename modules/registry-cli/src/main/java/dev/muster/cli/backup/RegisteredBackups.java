@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
-import dev.muster.config.system.BackupNames;
-import dev.muster.config.system.SystemNames;
 import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.output.BackupLag;
 import dev.muster.cli.output.BackupReport;
@@ -19,6 +17,8 @@ import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.system.BackupNames;
+import dev.muster.config.system.SystemNames;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

@@ -46,7 +46,8 @@ public record HostParts(Path proc, Optional<Path> process, Path configuration, P
         Map<String, Path> logs = new LinkedHashMap<>();
         for (Path manifest : manifests(bundle)) {
             String unit = unit(manifest);
-            bundle.json("manifests/" + unit + ".json", () -> document(manifest, ManifestRedaction.reduce(read(manifest))));
+            bundle.json(
+                    "manifests/" + unit + ".json", () -> document(manifest, ManifestRedaction.reduce(read(manifest))));
             if (isNode(manifest)) {
                 logs.put(unit, keeper.resolve("logs").resolve(unit + ".log"));
             }

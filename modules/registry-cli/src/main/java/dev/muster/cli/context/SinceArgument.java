@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.context;
 
-import dev.muster.config.TimeText;
 import dev.muster.cli.output.Durations;
+import dev.muster.config.TimeText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**

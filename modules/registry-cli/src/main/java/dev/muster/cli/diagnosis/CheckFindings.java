@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.diagnosis;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.cli.doctor.Finding;
 import dev.muster.cli.doctor.Severity;
 import dev.muster.client.Consistency;
@@ -13,6 +12,7 @@ import dev.muster.client.ServiceSummary;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckResult;
 import dev.muster.config.check.Checkers;
+import dev.muster.config.system.SystemNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.diagnosis;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.cli.doctor.Finding;
 import dev.muster.cli.doctor.Severity;
 import dev.muster.cli.output.SitesView;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.site.SiteReport;
+import dev.muster.config.system.SystemNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

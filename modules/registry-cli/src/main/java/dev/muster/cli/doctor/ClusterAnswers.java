@@ -16,7 +16,8 @@ import java.util.Optional;
  * @param backups the registered backups
  * @param tls the certificates of the caller; empty for plaintext
  */
-public record ClusterAnswers(List<NodeRow> nodes, List<Finding> findings, BackupReports backups, Optional<TlsFiles> tls) {
+public record ClusterAnswers(
+        List<NodeRow> nodes, List<Finding> findings, BackupReports backups, Optional<TlsFiles> tls) {
     /** Copies the lists. */
     public ClusterAnswers {
         nodes = List.copyOf(nodes);

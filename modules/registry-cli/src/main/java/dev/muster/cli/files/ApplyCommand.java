@@ -66,7 +66,8 @@ public final class ApplyCommand implements Callable<Integer> {
     public Integer call() {
         Reconciler reconciler = read().reconciler(permits());
         return context.withClient(client -> {
-                    Reconciliation run = new Reconciliation(reconciler, new CatalogReader(client), client::writeAllDirect);
+                    Reconciliation run =
+                            new Reconciliation(reconciler, new CatalogReader(client), client::writeAllDirect);
                     Plan plan = dryRun ? run.compare() : write(run);
                     if (dryRun || plan.obstacles().isEmpty()) {
                         show(plan);

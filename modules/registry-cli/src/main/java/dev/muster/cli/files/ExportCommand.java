@@ -39,7 +39,9 @@ public final class ExportCommand implements Callable<Integer> {
         Predicate<ServiceInstance> selected = ofOwner().and(Export::includes);
         Output output = context.output();
         Export export = context.callWithClient(client -> new Export(
-                new CatalogReader(client).instances(context.settings().namespace()).filter(selected),
+                new CatalogReader(client)
+                        .instances(context.settings().namespace())
+                        .filter(selected),
                 line -> output.talk("warning: " + line)));
         if (context.settings().format() == Format.JSON) {
             output.document(Map.of("documents", export.documents()));

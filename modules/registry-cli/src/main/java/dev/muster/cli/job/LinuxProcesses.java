@@ -2,29 +2,35 @@
 package dev.muster.cli.job;
 
 import dev.muster.host.ProcFiles;
-import java.io.FileInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** The processes of a host with {@code /proc}. Stateless. */
 final class LinuxProcesses implements ProcessTable {
 
- private final ProcFiles proc;
+    private final ProcFiles proc;
 
- LinuxProcesses(Path proc) { this.proc = new ProcFiles(proc); }
+    LinuxProcesses(Path proc) {
+        this.proc = new ProcFiles(proc);
+    }
 
- @Override public Set<Long> ids() { return proc.ids(); }
+    @Override
+    public Set<Long> ids() {
+        return proc.ids();
+    }
 
- @Override public Optional<HostProcess> find(long id) { return proc.find(id).map(stat -> new HostProcess(id, stat.parent(), stat.group(), stat.started(), stat.stopped(), stat.name())); }
+    @Override
+    public Optional<HostProcess> find(long id) {
+        return proc.find(id)
+                .map(stat ->
+                        new HostProcess(id, stat.parent(), stat.group(), stat.started(), stat.stopped(), stat.name()));
+    }
 
- @Override public boolean hasMark(long id, Mark mark) {
-   return proc.read(id, "limits").contains(mark.toString()) || proc.environment(id).stream().anyMatch(entry -> entry.startsWith(Mark.VARIABLE + "=") && entry.contains(mark.toString()));
- }
+    @Override
+    public boolean hasMark(long id, Mark mark) {
+        return proc.read(id, "limits").contains(mark.toString())
+                || proc.environment(id).stream()
+                        .anyMatch(entry -> entry.startsWith(Mark.VARIABLE + "=") && entry.contains(mark.toString()));
+    }
 }

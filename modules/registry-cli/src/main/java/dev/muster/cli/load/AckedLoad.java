@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.load;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.Key;
@@ -12,6 +11,7 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.system.SystemNames;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -118,7 +118,9 @@ public final class AckedLoad implements AutoCloseable {
     public static long missing(Collection<String> ids, MusterClient client) {
         Set<String> found = new HashSet<>();
         for (int i = 0; i < SERVICES; i++) {
-            client.lookup(LookupQuery.of(SERVICE + i).namespace(SystemNames.NAMESPACE).withNotServing())
+            client.lookup(LookupQuery.of(SERVICE + i)
+                            .namespace(SystemNames.NAMESPACE)
+                            .withNotServing())
                     .instances()
                     .forEach(instance -> found.add(instance.id()));
         }

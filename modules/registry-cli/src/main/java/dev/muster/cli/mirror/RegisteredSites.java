@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.mirror;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.output.SitesView;
 import dev.muster.client.Consistency;
@@ -15,6 +14,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.config.site.FailoverReport;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.site.SiteReport;
+import dev.muster.config.system.SystemNames;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.process;
 
-import dev.muster.host.ListenerTable;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.client.Member;
 import dev.muster.config.FileProblem;
 import dev.muster.config.HostPort;
+import dev.muster.host.ListenerTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -61,9 +61,15 @@ public record MemberProcess(Member member, ProcessHandle process) {
         return Optional.of(new MemberProcess(member, holders.get(0)));
     }
 
-    private static Set<String> socketsAt(HostPort address) { try { return ListenerTable.read(address.port()).socketsAt(localAddresses(address)); } catch (IOException e) { throw new UncheckedIOException(e); } }
+    private static Set<String> socketsAt(HostPort address) {
+        try {
+            return ListenerTable.read(address.port()).socketsAt(localAddresses(address));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
-private static CliException severalProcesses(HostPort address, List<ProcessHandle> visible) {
+    private static CliException severalProcesses(HostPort address, List<ProcessHandle> visible) {
         String pids =
                 visible.stream().map(process -> Long.toString(process.pid())).collect(Collectors.joining(", "));
         return new CliException(

@@ -2,9 +2,9 @@
 package dev.muster.cli.setup;
 
 import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.context.CommandSettings;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;

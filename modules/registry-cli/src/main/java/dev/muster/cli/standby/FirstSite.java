@@ -3,9 +3,9 @@ package dev.muster.cli.standby;
 
 import dev.muster.backup.SiteContact;
 import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.output.NodeProblem;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.NodeAnswer;

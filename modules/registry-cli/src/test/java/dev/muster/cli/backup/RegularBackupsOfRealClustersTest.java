@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
-import dev.muster.config.system.BackupNames;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +13,7 @@ import dev.muster.client.AccessAdmin;
 import dev.muster.client.AccessRole;
 import dev.muster.client.AccessRule;
 import dev.muster.client.Permission;
+import dev.muster.config.system.BackupNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class SinceArgumentTest {
 
- @ParameterizedTest
- @ValueSource(strings = {"2026-11-22T03:00:00Z", "2026-11-22T04:00+01:00", "2026-11-22T04:00:00+0100", "2026-11-22 03:00Z", "2026-11-22 04:00:00 +01"})
- void takesTheSameTimesAsTheHttpApi(String text) { assertThat(SinceArgument.parse(text).toInstant()).isEqualTo("2026-11-22T03:00:00Z"); }
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2026-11-22T03:00:00Z",
+                "2026-11-22T04:00+01:00",
+                "2026-11-22T04:00:00+0100",
+                "2026-11-22 03:00Z",
+                "2026-11-22 04:00:00 +01"
+            })
+    void takesTheSameTimesAsTheHttpApi(String text) {
+        assertThat(SinceArgument.parse(text).toInstant()).isEqualTo("2026-11-22T03:00:00Z");
+    }
 }

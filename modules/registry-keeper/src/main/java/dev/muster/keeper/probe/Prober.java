@@ -87,7 +87,10 @@ public final class Prober implements AutoCloseable {
 
     private static String host(String host, int port) throws IOException {
         return host.equals(Target.ANY_ADDRESS)
-                ? ListenerTable.read(port).addresses().stream().findFirst().orElseThrow(() -> new IOException("no process listens on port " + port)).getHostAddress()
+                ? ListenerTable.read(port).addresses().stream()
+                        .findFirst()
+                        .orElseThrow(() -> new IOException("no process listens on port " + port))
+                        .getHostAddress()
                 : host;
     }
 

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.process;
 
-import dev.muster.host.ProcFiles.Stat;
 import dev.muster.host.ProcFiles;
+import dev.muster.host.ProcFiles.Stat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -20,9 +19,9 @@ public final class Processes {
     private static final String OOM_KILLS = "oom_kill ";
     private static final String AVAILABLE = "MemAvailable:";
     private static final int KIB_BITS = 10;
-    
-private final ProcFiles proc = new ProcFiles(PROC);
-private final String boot;
+
+    private final ProcFiles proc = new ProcFiles(PROC);
+    private final String boot;
 
     /** Reads the boot id of the host. */
     public Processes() {
@@ -96,6 +95,12 @@ private final String boot;
         }
     }
 
-
-private List<ProcessId> findAll(Predicate<Stat> filter) { return proc.ids().stream().sorted().flatMap(pid -> proc.find(pid).stream()).filter(filter).map(stat -> new ProcessId(boot, stat.id(), stat.started())).toList(); }
+    private List<ProcessId> findAll(Predicate<Stat> filter) {
+        return proc.ids().stream()
+                .sorted()
+                .flatMap(pid -> proc.find(pid).stream())
+                .filter(filter)
+                .map(stat -> new ProcessId(boot, stat.id(), stat.started()))
+                .toList();
+    }
 }

@@ -187,7 +187,8 @@ final class CheckCycle implements Runnable {
             probeBy(now + REPEAT_MILLIS);
         } else if (mayWrite()) {
             evidence = evidence.with(
-                    outcome instanceof ProbeOutcome.Failed failed ? Optional.of(failed.problem()) : Optional.empty(), now);
+                    outcome instanceof ProbeOutcome.Failed failed ? Optional.of(failed.problem()) : Optional.empty(),
+                    now);
             if (evidence.failuresInARow() == 1 && !listed.isDown()) {
                 // Not sooner either, so that one short fault does not count twice.
                 context.agenda().cancel(this);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.checker;
 
-import dev.muster.config.system.SystemNames;
 import com.google.common.base.Ascii;
 import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Checkers;
 import dev.muster.config.check.ServicePatterns;
+import dev.muster.config.system.SystemNames;
 import dev.muster.sync.probe.AllowList;
 
 /**
@@ -24,7 +24,8 @@ public record CheckerOptions(String name, String host, String group, ServicePatt
 
     /** Returns the checker as the registry lists it. */
     ServiceInstance instance() {
-        ServiceInstance instance = ServiceInstance.of(InstanceKey.of(SystemNames.NAMESPACE, Checkers.service(group), name))
+        ServiceInstance instance = ServiceInstance.of(
+                        InstanceKey.of(SystemNames.NAMESPACE, Checkers.service(group), name))
                 // An instance needs an endpoint, but a checker has no port.
                 .endpoint(new Endpoint("none", "none", "localhost", 1))
                 .metadata(Checkers.HOST, host)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.checker;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
@@ -11,6 +10,7 @@ import dev.muster.client.Registration;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.config.check.Checkers;
+import dev.muster.config.system.SystemNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

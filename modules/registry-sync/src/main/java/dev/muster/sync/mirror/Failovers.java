@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.mirror;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.site.FailoverReport;
 import dev.muster.config.site.Mirrors;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.ServiceName;
 import dev.muster.sync.sites.FailoverRule;
 import dev.muster.sync.sites.Sites;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.mirror;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.client.Position;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.config.site.Mirrors;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.ServiceName;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -108,7 +108,9 @@ final class ServiceWriter {
                 left--;
                 compare(service, now);
             } else {
-                local.problem(service).filter(CallFailures::isRefusal).ifPresent(refusal -> refused(service, refusal, now));
+                local.problem(service)
+                        .filter(CallFailures::isRefusal)
+                        .ifPresent(refusal -> refused(service, refusal, now));
             }
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.mirror;
 
-import dev.muster.config.system.SystemNames;
 import com.google.common.base.Ascii;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.MusterException;
@@ -9,6 +8,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.config.Values;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.site.SiteReport;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.ServiceName;
 import dev.muster.sync.sites.SiteFailure;
 import dev.muster.sync.sites.Sites;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.reconcile;
 
-import dev.muster.config.system.SystemNames;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.check.Checkers;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.ServiceName;
 import java.util.Map;
 import java.util.TreeMap;

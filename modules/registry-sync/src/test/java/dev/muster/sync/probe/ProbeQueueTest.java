@@ -70,7 +70,8 @@ final class ProbeQueueTest {
         assertThat(connections).containsExactly(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), 80));
         assertThat(outcomes)
                 .containsExactly(
-                        new ProbeOutcome.Failed(CheckProblem.NOT_ALLOWED), new ProbeOutcome.Failed(CheckProblem.UNKNOWN_NAME));
+                        new ProbeOutcome.Failed(CheckProblem.NOT_ALLOWED),
+                        new ProbeOutcome.Failed(CheckProblem.UNKNOWN_NAME));
     }
 
     @Test

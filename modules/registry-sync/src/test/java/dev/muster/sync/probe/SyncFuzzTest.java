@@ -74,7 +74,8 @@ final class SyncFuzzTest implements FuzzTarget {
     }
 
     private static Parser probe(String kind, String protocol) {
-        ProbeTarget target = new ProbeTarget(Check.of(Map.of(kind, "main")), new Endpoint("main", protocol, "target", 80));
+        ProbeTarget target =
+                new ProbeTarget(Check.of(Map.of(kind, "main")), new Endpoint("main", protocol, "target", 80));
         return Parser.ofBytes(protocol, response -> passes(target, response)).upTo(RESPONSE_BYTES);
     }
 

@@ -189,7 +189,7 @@ public final class UnaryCalls {
     }
 
     /**
-     * One call of a hedged call. It is repeated only if the node limits the rate of requests. Cancelling the result cancels the call.
+     * One attempt of a hedged call. It is repeated only if the node limits the rate of requests. Cancelling the result cancels the call.
      *
      * @param waits whether the call may stay at the node for long
      */

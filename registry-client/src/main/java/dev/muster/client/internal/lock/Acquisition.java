@@ -3,8 +3,8 @@ package dev.muster.client.internal.lock;
 
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.MusterLock;
-import dev.muster.client.internal.lock.hold.Attempt;
 import dev.muster.client.internal.lock.hold.AcquireParameters;
+import dev.muster.client.internal.lock.hold.Attempt;
 import dev.muster.client.internal.lock.hold.HeldLock;
 import dev.muster.client.internal.lock.hold.Hold;
 import dev.muster.client.internal.lock.hold.LockContext;

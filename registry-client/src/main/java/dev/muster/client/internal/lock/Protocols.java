@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.lock;
 
-import dev.muster.client.internal.lock.hold.Attempt;
 import dev.muster.client.internal.lock.hold.AcquireParameters;
+import dev.muster.client.internal.lock.hold.Attempt;
 import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.lock.legacy.WatchingAttempt;
 import dev.muster.client.internal.lock.service.QueuedAttempt;

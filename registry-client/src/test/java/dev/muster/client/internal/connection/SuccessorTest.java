@@ -163,7 +163,8 @@ class SuccessorTest {
         own.refusesStreams = true;
 
         runUntil(() -> copy.originRequests.get() > 0);
-        assertThat(Duration.ofNanos(muster.loop.nanoTime() - failed)).isGreaterThanOrEqualTo(HomeCluster.OUTAGE_TIMEOUT);
+        assertThat(Duration.ofNanos(muster.loop.nanoTime() - failed))
+                .isGreaterThanOrEqualTo(HomeCluster.OUTAGE_TIMEOUT);
         runUntil(() -> copy.originRequests.get() >= 3);
         assertThat(copy.writes).isZero();
         assertThat(listed()).containsExactly("a");

@@ -70,7 +70,9 @@ public final class FieldNames {
             for (FieldDescriptor field : type.getFields()) {
                 names.put(
                         field.getName(),
-                        MessageFields.isInlined(field) ? "" : JsonField.of(field).name());
+                        MessageFields.isInlined(field)
+                                ? ""
+                                : JsonField.of(field).name());
             }
         }
         file.getDependencies().forEach(used -> add(used, names));

@@ -3,8 +3,8 @@ package dev.muster.server.rpc.access;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.muster.core.apply.AccessGate;
 import dev.muster.core.access.AccessControl;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.backup.BackupFolders;
 import dev.muster.server.replica.ReplicaException;

@@ -2,8 +2,8 @@
 package dev.muster.server.rpc.access;
 
 import com.google.protobuf.Message;
-import dev.muster.core.apply.AccessGate;
 import dev.muster.core.access.AccessControl;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.ListServicesRequest;
 import java.time.Duration;

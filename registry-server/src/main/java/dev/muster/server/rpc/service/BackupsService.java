@@ -3,13 +3,13 @@ package dev.muster.server.rpc.service;
 
 import dev.muster.answer.MemoryBudget;
 import dev.muster.core.Rejection;
-import dev.muster.core.validation.Validation;
 import dev.muster.core.snapshot.SnapshotCodec;
+import dev.muster.core.validation.Validation;
 import dev.muster.server.backup.ChunkedOutput;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.backup.FollowStream;
-import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.LocatedState;
+import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.BackupsGrpc;
@@ -56,7 +56,12 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
 
     /** {@code onBackup} receives the time up to which a client has all changes, in milliseconds since 1970. */
     public BackupsService(
-            NodeInfo node, Replica replica, Reads reads, EntryTail tail, PartitionStreamCloser streamCloser, LongConsumer onBackup) {
+            NodeInfo node,
+            Replica replica,
+            Reads reads,
+            EntryTail tail,
+            PartitionStreamCloser streamCloser,
+            LongConsumer onBackup) {
         this.node = node;
         this.replica = replica;
         this.reads = reads;

@@ -2,8 +2,8 @@
 package dev.muster.server.rpc.service;
 
 import dev.muster.core.Locks;
-import dev.muster.core.validation.Validation;
 import dev.muster.core.hash.Fingerprint;
+import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.lock.LockTable;
 import dev.muster.server.replica.Replica;

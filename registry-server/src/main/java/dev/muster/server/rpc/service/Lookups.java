@@ -6,7 +6,6 @@ import dev.muster.answer.ListMessage;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
-import dev.muster.core.lease.Lease;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.Header;
 import dev.muster.v1.LookupRequest;
@@ -37,7 +36,10 @@ final class Lookups {
     }
 
     /** Returns the instances that the request names, whatever their status is. */
-    static List<InstanceRecord> asked(RegistryState state, LookupRequest request) { return asked(state.catalog().service(ServiceName.of(request.getNamespace(), request.getService())), request.getId()); }
+    static List<InstanceRecord> asked(RegistryState state, LookupRequest request) {
+        return asked(
+                state.catalog().service(ServiceName.of(request.getNamespace(), request.getService())), request.getId());
+    }
 
     /** Returns the instance with this id, or all of them in order if it is empty. */
     static List<InstanceRecord> asked(@Nullable ServiceEntry service, String id) {
@@ -65,5 +67,4 @@ final class Lookups {
         }
         return held;
     }
-
 }

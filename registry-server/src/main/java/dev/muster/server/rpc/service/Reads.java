@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.server.explain.Explainer;
 import dev.muster.answer.ListMessage;
 import dev.muster.answer.MemoryBudget;
 import dev.muster.answer.Payload;
-import dev.muster.core.apply.AccessGate;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.core.validation.Validation;
+import dev.muster.server.explain.Explainer;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
@@ -98,7 +98,8 @@ public final class Reads {
                     : CompletableFuture.completedFuture(replica.state());
             return read.thenCompose(state -> {
                 AccessGate.check(replica.state().access(), caller.identity(), request);
-                return new Explainer(history, state, request, visibility(caller)::includes).explain(Lookups.asked(state, request), state.header(age));
+                return new Explainer(history, state, request, visibility(caller)::includes)
+                        .explain(Lookups.asked(state, request), state.header(age));
             });
         });
     }

@@ -2,12 +2,12 @@
 package dev.muster.server.rpc.service;
 
 import dev.muster.answer.Payload;
-import dev.muster.core.apply.AccessGate;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
-import dev.muster.core.validation.Validation;
 import dev.muster.core.access.AccessControl;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.core.name.ServiceName;
+import dev.muster.core.validation.Validation;
 import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;

@@ -24,7 +24,8 @@ public final class WatchService implements BindableService {
     private final DenialLog denials;
     private final OpenCalls<WatchCall> calls = new OpenCalls<>();
 
-    public WatchService(NodeInfo node, Backend backend, PartitionStreamCloser streamCloser, Timeouts timeouts, DenialLog denials) {
+    public WatchService(
+            NodeInfo node, Backend backend, PartitionStreamCloser streamCloser, Timeouts timeouts, DenialLog denials) {
         this.node = node;
         this.backend = backend;
         this.streamCloser = streamCloser;

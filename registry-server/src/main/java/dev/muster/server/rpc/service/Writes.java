@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.core.validation.Validation;
 import dev.muster.core.hash.Fingerprint;
+import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.access.Caller;

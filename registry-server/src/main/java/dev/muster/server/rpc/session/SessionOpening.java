@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.session;
 
-import dev.muster.core.apply.AccessGate;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
-import dev.muster.core.validation.Validation;
+import dev.muster.core.apply.AccessGate;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.session.Session;
+import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.OpenSession;
 import dev.muster.server.replica.ReplicaException;

@@ -26,7 +26,9 @@ public record AcquireParameters(String name, Duration ttl, String owner, String 
 
     /** Returns a copy that waits until this time at most. */
     public AcquireParameters until(long limit) {
-        return waitEnd - limit <= 0 ? this : new AcquireParameters(name, ttl, owner, host, limit, limit + (end - waitEnd));
+        return waitEnd - limit <= 0
+                ? this
+                : new AcquireParameters(name, ttl, owner, host, limit, limit + (end - waitEnd));
     }
 
     /** The failure of an attempt that has no definite answer. */

@@ -49,7 +49,12 @@ final class GrantedHold implements Hold {
 
     private boolean clusterGone;
 
-    GrantedHold(AcquireParameters parameters, AcquireLockResponse grant, long grantedUntil, ReleaseLockRequest release, LockContext client) {
+    GrantedHold(
+            AcquireParameters parameters,
+            AcquireLockResponse grant,
+            long grantedUntil,
+            ReleaseLockRequest release,
+            LockContext client) {
         this.parameters = parameters;
         this.grant = grant;
         this.grantedUntil = grantedUntil;
@@ -115,7 +120,9 @@ final class GrantedHold implements Hold {
         long sent = loop.nanoTime();
         return node.call(
                         LocksGrpc.getRenewMethod(),
-                        request.setName(parameters.name()).setHandle(grant.getHandle()).build())
+                        request.setName(parameters.name())
+                                .setHandle(grant.getHandle())
+                                .build())
                 .exceptionallyCompose(failure -> explain(node, failure))
                 .thenApply(answer -> {
                     checkEpoch(node, answer.getHeader());
