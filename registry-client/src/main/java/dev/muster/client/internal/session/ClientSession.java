@@ -174,7 +174,7 @@ public final class ClientSession {
                 nodePool,
                 fetchLeader,
                 this::isAnswerDue,
-                route::isRecovering,
+                route::expectsSlowAnswers,
                 this::urgency,
                 new SilentLeaderProbe.Moves() {
                     @Override

@@ -24,6 +24,9 @@ final class LeaderRoute {
     /** A keep-alive that takes this long shows that the clients have not all returned yet. */
     static final Duration SLOW_KEEP_ALIVE = Duration.ofSeconds(1);
 
+    /** This many quick keep-alives in a row show that the nodes have time again. */
+    static final int QUICK_KEEP_ALIVES = 3;
+
     /** How long a session waits at its node for a new leader, without and with a request that waits, too. */
     static final Duration IDLE_WAIT = Duration.ofSeconds(4);
 
@@ -41,6 +44,8 @@ final class LeaderRoute {
 
     /** Whether the current stream was opened because the previous node named another leader. */
     private boolean redirected;
+
+    private int quickKeepAlives;
 
     LeaderRoute(EventLoop loop, RandomGenerator random) {
         this.loop = loop;
@@ -98,6 +103,7 @@ final class LeaderRoute {
     }
 
     private void stay() {
+        quickKeepAlives = 0;
         stayUntil = loop.nanoTime() + random.nextLong(MIN_STAY.toNanos(), MAX_STAY.toNanos());
     }
 
@@ -105,6 +111,7 @@ final class LeaderRoute {
         if (stayUntil == null) {
             return;
         }
+        quickKeepAlives++;
         if (roundTrip.compareTo(SLOW_KEEP_ALIVE) >= 0) {
             stay();
         } else if (loop.nanoTime() - stayUntil >= 0) {
@@ -115,6 +122,11 @@ final class LeaderRoute {
     /** Returns whether all clients are probably returning, so that the session should open no further connection. */
     boolean isRecovering() {
         return isOutage() || stayUntil != null;
+    }
+
+    /** Returns whether a slow answer is more likely caused by a reconnect storm than by a node that hangs. */
+    boolean expectsSlowAnswers() {
+        return isOutage() || (stayUntil != null && quickKeepAlives < QUICK_KEEP_ALIVES);
     }
 
     /** Records that the current stream works. */

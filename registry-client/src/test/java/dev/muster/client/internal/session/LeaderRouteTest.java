@@ -50,6 +50,23 @@ class LeaderRouteTest {
     }
 
     @Test
+    void quickKeepAlivesRestoreTheDetectionOfAHangingNodeBeforeTheStayEnds() {
+        route.streamEnded();
+        loop.advance(LeaderRoute.OUTAGE);
+        route.redirects(true);
+
+        for (int i = 0; i < LeaderRoute.QUICK_KEEP_ALIVES; i++) {
+            assertThat(route.expectsSlowAnswers()).isTrue();
+            route.keepAliveAnswered(Duration.ZERO);
+        }
+
+        assertThat(route.expectsSlowAnswers()).isFalse();
+        assertThat(route.isRecovering()).isTrue();
+        route.keepAliveAnswered(LeaderRoute.SLOW_KEEP_ALIVE);
+        assertThat(route.expectsSlowAnswers()).isTrue();
+    }
+
+    @Test
     void slowKeepAliveAloneIsNoOutage() {
         route.keepAliveAnswered(LeaderRoute.SLOW_KEEP_ALIVE);
 
