@@ -75,6 +75,7 @@ final class SnapshotStore implements StateMachineStorage {
         if (newest != null) {
             TermIndex position = RegistryStateMachine.positionOf(newest);
             latest = info(moveIntoPlace(name(position)), position);
+            LOG.info("loaded the snapshot of index {}", position.getIndex());
         }
         return newest;
     }

@@ -65,6 +65,9 @@ final class TlsFailure {
         if (alert >= 0) {
             return "the node does not accept this client (" + message.substring(alert + ALERT.length())
                     + "; expected: a certificate that is valid and signed by an authority of the cluster, in " + FILES
+                    + (message.endsWith("certificate_required")
+                            ? "; a key of Ed25519 or P-521 needs tls.engine=jdk on the node"
+                            : "")
                     + ")";
         }
         return "no TLS connection (" + message + ")";
