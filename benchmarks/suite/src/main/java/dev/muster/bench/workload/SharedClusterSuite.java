@@ -62,11 +62,13 @@ final class SharedClusterSuite implements Suite {
                         parts.of(List.of(FleetRows.LONE_LOOKUP), ALL, OWN_WARM_UP),
                         parts.of(List.of(FleetRows.STEADY), ALL, OWN_WARM_UP),
                         parts.of(FleetRows.HAND_OVERS, ALL, OWN_WARM_UP),
+                        // Before the registrations, whose instances are removed during the next row.
+                        parts.of(List.of(FleetRows.events(scale)), ALL, OWN_WARM_UP),
                         parts.of(List.of(FleetRows.MANY_CLIENTS), ALL, OWN_WARM_UP),
                         parts.of(List.of(FleetRows.MANY_LOOKUPS), ALL, OWN_WARM_UP),
                         parts.of(List.of(FleetRows.MANY_IN_FLIGHT), ALL, OWN_WARM_UP),
                         parts.of(FleetRows.DELAYS, RELEASES, 2 * OWN_WARM_UP),
-                        parts.of(List.of(FleetRows.events(scale)), ALL, OWN_WARM_UP),
+
                         // The last one, because nodes that have restarted are cold.
                         parts.of(List.of(FleetRows.FAILOVER), ALL, 2 * OWN_WARM_UP))
                 .flatMap(Optional::stream)
