@@ -3,6 +3,7 @@ package dev.muster.config;
 
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
  */
 public final class TimeText {
     private static final Pattern TIME =
-            Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)[Tt ](\\d\\d:\\d\\d)(:\\d\\d(?:[.,]\\d{1,9})?)?"
+            Pattern.compile("([-+]?\\d{4,10}-\\d\\d-\\d\\d)[Tt ](\\d\\d:\\d\\d)(:\\d\\d(?:[.,]\\d{1,9})?)?"
                     + " ?(?:([Zz])|([-+ ])(\\d\\d)(?::?(\\d\\d))?)");
 
     private TimeText() {}
@@ -21,7 +22,9 @@ public final class TimeText {
     /** Throws a {@link DateTimeException} if the text is no time with a zone. */
     public static Instant parse(String text) {
         Matcher time = TIME.matcher(text);
-        return Instant.parse(time.matches() ? normalized(time) : text);
+        return time.matches()
+                ? Instant.parse(normalized(time))
+                : OffsetDateTime.parse(text).toInstant();
     }
 
     private static String normalized(Matcher time) {
