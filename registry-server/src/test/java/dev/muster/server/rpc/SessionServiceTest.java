@@ -472,6 +472,7 @@ final class SessionServiceTest {
         long before = node.replica.state().revision();
         CountDownLatch slow = new CountDownLatch(1);
         node.applying.execute(() -> assertThatCode(slow::await).doesNotThrowAnyException());
+        await().until(() -> node.applying.getQueue().isEmpty());
         Client client = new Client();
         client.hello(ClientHello.newBuilder().setGeneration(1).setTtlMillis(TTL));
         await().until(() -> !node.applying.getQueue().isEmpty());
