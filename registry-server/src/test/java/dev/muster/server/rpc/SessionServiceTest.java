@@ -379,6 +379,22 @@ final class SessionServiceTest {
     }
 
     @Test
+    void lateHelloOfAnAbandonedStreamDoesNotDivertTheNoticesOfTheSession() {
+        Client first = opened();
+        first.send(write(1, 1, Replicas.register("orders", "a", 0)));
+        assertThat(first.reply(1).hasRegister()).isTrue();
+        Client current = resumed(first, 3);
+        resumed(first, 2).stream.cancel();
+
+        node.registry()
+                .deregister(DeregisterRequest.newBuilder()
+                        .setKey(Replicas.instance("orders", "a").getKey())
+                        .build());
+
+        assertThat(current.removed().getId()).isEqualTo("a");
+    }
+
+    @Test
     void onLossOfLeadershipTheStreamNamesTheLeaderAndEnds() {
         Client client = opened();
         node.single().loseLeadership("node-2", "10.0.0.2:7440").join();

@@ -66,10 +66,10 @@ public final class SessionHandler implements StreamObserver<ByteString> {
 
     /** Keeps the open streams of the node. */
     interface Owner {
-        /** The stream has opened or resumed the session. */
-        void opened(long session, SessionHandler stream);
+        /** From now on the stream receives the notices about the instances of the session. */
+        void subscribe(long session, SessionHandler stream);
 
-        /** The stream has ended; {@code session} is 0 if it never opened one. */
+        /** The stream has ended; {@code session} is 0 if it never subscribed to one. */
         void closed(long session, SessionHandler stream);
     }
 
@@ -85,6 +85,10 @@ public final class SessionHandler implements StreamObserver<ByteString> {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicBoolean wantsFrame = new AtomicBoolean();
 
+    /** Notices wait for the hello: only then is the caller known to own the session. */
+    private final CompletableFuture<Void> helloSent = new CompletableFuture<>();
+
+    private volatile long subscribedSession;
     private boolean greeted;
     private volatile @Nullable Opened session;
     private long ackBelow;
@@ -137,12 +141,23 @@ public final class SessionHandler implements StreamObserver<ByteString> {
 
     /** Tells the client that another process has taken over an instance of this session. */
     void replaced(ReplacedInstance instance) {
-        replies.add(frame -> frame.addReplaced(instance));
+        sendNotice(frame -> frame.addReplaced(instance));
     }
 
     /** Tells the client that somebody else has deregistered an instance of this session. */
     void removed(InstanceKey instance) {
-        replies.add(frame -> frame.addRemoved(instance));
+        sendNotice(frame -> frame.addRemoved(instance));
+    }
+
+    private void sendNotice(ReplyStream.Part notice) {
+        var unused = helloSent.thenRun(() -> replies.add(notice));
+    }
+
+    private void subscribe(long id) {
+        if (id != 0 && subscribedSession == 0) {
+            subscribedSession = id;
+            owner.subscribe(id, this);
+        }
     }
 
     /** Sends the available replies, then the reason, and ends the stream. */
@@ -203,6 +218,8 @@ public final class SessionHandler implements StreamObserver<ByteString> {
             leadershipLost();
             return;
         }
+        // Before the read barrier, so that each removal is either counted in the hello or sent as a notice.
+        subscribe(first.getHello().getSession());
         var unused = needs.platform()
                 .withTimeout(new SessionOpening(needs, caller).open(first.getHello()), Unary.DEFAULT_DEADLINE)
                 .whenCompleteAsync(
@@ -224,8 +241,9 @@ public final class SessionHandler implements StreamObserver<ByteString> {
             }
             return;
         }
-        owner.opened(hello.getSession(), this);
+        subscribe(hello.getSession());
         replies.add(frame -> frame.setHello(hello));
+        helloSent.complete(null);
         try {
             execute(first);
         } catch (Rejection | ReplicaException refusal) {
@@ -398,7 +416,6 @@ public final class SessionHandler implements StreamObserver<ByteString> {
     private void close() {
         replies.drop();
         memory.close();
-        Opened opened = session;
-        owner.closed(opened == null ? 0 : opened.hello().getSession(), this);
+        owner.closed(subscribedSession, this);
     }
 }

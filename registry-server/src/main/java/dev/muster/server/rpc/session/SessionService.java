@@ -33,6 +33,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Serves session streams. Each carries the pipelined requests of one client process. When this node loses leadership, every
@@ -52,17 +53,27 @@ public final class SessionService implements BindableService, ReplicaListener, A
 
     private final Dependencies needs;
     private final OpenCalls<SessionHandler> streams = new OpenCalls<>();
-    private final Map<Long, SessionHandler> bySession = new ConcurrentHashMap<>();
+    /** A session has several streams until the cancellations of the abandoned ones arrive. */
+    private final Map<Long, List<SessionHandler>> bySession = new ConcurrentHashMap<>();
+
     private final SessionHandler.Owner owner = new SessionHandler.Owner() {
         @Override
-        public void opened(long session, SessionHandler stream) {
-            bySession.put(session, stream);
+        public void subscribe(long session, SessionHandler stream) {
+            bySession.merge(
+                    session,
+                    List.of(stream),
+                    (known, added) ->
+                            Stream.concat(known.stream(), added.stream()).toList());
         }
 
         @Override
         public void closed(long session, SessionHandler stream) {
             streams.remove(stream);
-            bySession.remove(session, stream);
+            bySession.computeIfPresent(session, (id, known) -> {
+                List<SessionHandler> others =
+                        known.stream().filter(other -> !other.equals(stream)).toList();
+                return others.isEmpty() ? null : others;
+            });
         }
     };
 
@@ -105,8 +116,7 @@ public final class SessionService implements BindableService, ReplicaListener, A
     public void onEvents(List<EventRecord> events) {
         for (EventRecord event : events) {
             if (event.hasType(EventType.EVENT_TYPE_INSTANCE_FENCED)) {
-                SessionHandler stream = bySession.get(event.session());
-                if (stream != null) {
+                for (SessionHandler stream : bySession.getOrDefault(event.session(), List.of())) {
                     Event fenced = event.toEvent();
                     stream.replaced(ReplacedInstance.newBuilder()
                             .setKey(fenced.getKey())
@@ -115,8 +125,7 @@ public final class SessionService implements BindableService, ReplicaListener, A
                 }
             } else if (event.hasType(EventType.EVENT_TYPE_INSTANCE_DEREGISTERED) && event.lease() != event.session()) {
                 // A session has the number of its lease.
-                SessionHandler stream = bySession.get(event.lease());
-                if (stream != null) {
+                for (SessionHandler stream : bySession.getOrDefault(event.lease(), List.of())) {
                     stream.removed(event.toEvent().getKey());
                 }
             }
