@@ -3,8 +3,8 @@ package dev.muster.cli;
 
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.MemoryShortage;
-import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Console;
+import dev.muster.host.StopSignal;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 

@@ -3,17 +3,17 @@ package dev.muster.cli;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.job.HostJob;
-import dev.muster.cli.job.Starter;
-import dev.muster.cli.job.Supervisor;
-import dev.muster.cli.job.Supervisor.Outcome;
 import dev.muster.cli.output.Durations;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
+import dev.muster.host.Deadline;
+import dev.muster.host.job.HostJob;
+import dev.muster.host.job.Starter;
+import dev.muster.host.job.Supervisor;
+import dev.muster.host.job.Supervisor.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -116,7 +116,8 @@ final class LockCommand implements Callable<Integer> {
     }
 
     private Outcome run(Starter starter, MusterLock lock) {
-        Supervisor supervisor = new Supervisor(lock, ttl, System::nanoTime, context.console()::talk);
+        Supervisor supervisor =
+                new Supervisor(lock.name(), lock::remainingTime, ttl, System::nanoTime, context.console()::talk);
         try (HostJob job = new HostJob(starter, supervisor.limit())) {
             // Before the command starts, so that no signal ends only this process.
             context.stop().passOn(job::signal);

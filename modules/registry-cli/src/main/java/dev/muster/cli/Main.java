@@ -3,9 +3,9 @@ package dev.muster.cli;
 
 import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.Connector;
-import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Console;
 import dev.muster.client.MusterClient;
+import dev.muster.host.StopSignal;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;

@@ -3,12 +3,12 @@ package dev.muster.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Console;
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterLock;
 import dev.muster.client.Subscription;
+import dev.muster.host.StopSignal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.cli.context.Connector;
-import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Console;
+import dev.muster.host.StopSignal;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.HashMap;

@@ -3,9 +3,9 @@ package dev.muster.cli.backup;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.Durations;
+import dev.muster.host.Deadline;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

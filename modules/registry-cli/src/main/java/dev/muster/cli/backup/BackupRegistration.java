@@ -2,13 +2,13 @@
 package dev.muster.cli.backup;
 
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.system.BackupNames;
+import dev.muster.host.Deadline;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -2,11 +2,11 @@
 package dev.muster.cli.backup;
 
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.client.Change;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.ServiceInstance;
+import dev.muster.host.Deadline;
 import java.time.Duration;
 
 /**

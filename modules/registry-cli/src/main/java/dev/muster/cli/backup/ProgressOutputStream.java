@@ -2,8 +2,8 @@
 package dev.muster.cli.backup;
 
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.cli.output.Bytes;
+import dev.muster.host.Deadline;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -3,7 +3,6 @@ package dev.muster.cli.cluster;
 
 import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.HashView;
 import dev.muster.cli.output.Output;
@@ -11,6 +10,7 @@ import dev.muster.client.ClusterAdmin;
 import dev.muster.client.MusterClient;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.StateHash;
+import dev.muster.host.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

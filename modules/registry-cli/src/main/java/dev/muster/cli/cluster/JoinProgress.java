@@ -3,10 +3,10 @@ package dev.muster.cli.cluster;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.client.JoinStep;
 import dev.muster.client.MusterException;
+import dev.muster.host.Deadline;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

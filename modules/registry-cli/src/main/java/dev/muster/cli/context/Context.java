@@ -8,6 +8,8 @@ import dev.muster.client.MusterException;
 import dev.muster.config.FileProblem;
 import dev.muster.config.node.Endpoints;
 import dev.muster.files.OutputDraft;
+import dev.muster.host.Deadline;
+import dev.muster.host.StopSignal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

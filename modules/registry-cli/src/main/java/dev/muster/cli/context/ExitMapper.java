@@ -3,6 +3,7 @@ package dev.muster.cli.context;
 
 import dev.muster.backup.BackupException;
 import dev.muster.client.MusterException;
+import dev.muster.host.job.JobException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -25,6 +26,9 @@ public final class ExitMapper {
         }
         if (failure instanceof MusterException error) {
             return new CliException(exitCode(error.reason()), line(error), error);
+        }
+        if (failure instanceof JobException) {
+            return new CliException(ExitCode.ERROR, message(failure), failure);
         }
         if (failure instanceof IllegalArgumentException) {
             return new CliException(ExitCode.INVALID, message(failure), failure);

@@ -3,7 +3,6 @@ package dev.muster.cli.drill;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.load.AckedLoad;
 import dev.muster.cli.output.DrillView;
@@ -14,6 +13,7 @@ import dev.muster.client.Member;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeStatus;
+import dev.muster.host.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@
 package dev.muster.cli.events;
 
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.EventView;
 import dev.muster.cli.output.Output;
@@ -10,6 +9,7 @@ import dev.muster.client.EventLog;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventStream;
 import dev.muster.client.RegistryEvent;
+import dev.muster.host.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

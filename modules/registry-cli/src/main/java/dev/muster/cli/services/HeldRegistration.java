@@ -3,9 +3,7 @@ package dev.muster.cli.services;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.context.StopSignal;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.WriteView;
 import dev.muster.client.InstanceKey;
@@ -15,6 +13,8 @@ import dev.muster.client.Registration;
 import dev.muster.client.Registration.State;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.Subscription;
+import dev.muster.host.Deadline;
+import dev.muster.host.StopSignal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,6 @@
 package dev.muster.cli.services;
 
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.Deadline;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.ChangeView;
 import dev.muster.cli.output.ChangeView.Kind;
@@ -13,6 +12,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.client.Subscription;
+import dev.muster.host.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

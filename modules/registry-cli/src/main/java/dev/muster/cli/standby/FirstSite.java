@@ -11,6 +11,7 @@ import dev.muster.client.MusterException.Reason;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
 import dev.muster.config.HostPort;
+import dev.muster.host.PortProbe;
 import java.net.InetAddress;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.muster.cli.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.host.StopSignal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -15,6 +15,7 @@ import dev.muster.client.MusterException.Reason;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeRole;
 import dev.muster.client.NodeStatus;
+import dev.muster.host.PortProbe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.context;
+package dev.muster.host;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +16,7 @@ public final class StopSignal {
     /** The timeout of a wait that has none. It fits into a number of nanoseconds. */
     public static final Duration UNLIMITED = Duration.ofDays(36_500);
 
+    private static final int FAILED = 1;
     private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(15);
 
     private final CompletableFuture<Void> requested = new CompletableFuture<>();
@@ -85,12 +86,12 @@ public final class StopSignal {
         request();
         if (awaited && !alreadyEnded) {
             int exitCode = commandEnded
-                    .completeOnTimeout(ExitCode.ERROR.number(), CLEAN_UP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(FAILED, CLEAN_UP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
             // The JVM would end with the exit code of the signal. This call ends it with the exit code of the command.
-            Runtime.getRuntime().halt(failed ? ExitCode.ERROR.number() : exitCode);
+            Runtime.getRuntime().halt(failed ? FAILED : exitCode);
         } else if (failed) {
-            Runtime.getRuntime().halt(ExitCode.ERROR.number());
+            Runtime.getRuntime().halt(FAILED);
         }
     }
 }

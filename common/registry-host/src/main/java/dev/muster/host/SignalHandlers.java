@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.context;
+package dev.muster.host;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.standby;
+package dev.muster.host;
 
 import dev.muster.config.HostPort;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.Comparator;
  * Finds out whether anything answers at the client port of a node. It needs no certificates: a node without TLS answers the
  * beginning of HTTP/2 with its settings, and one with TLS with an alert or the end of the connection. Thread-safe.
  */
-final class PortProbe {
+public final class PortProbe {
     /** A shorter timeout would take a distant or busy node for a silent one. */
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(2);
 
@@ -29,19 +29,19 @@ final class PortProbe {
     private final int timeoutMillis;
     private final Resolver resolver;
 
-    PortProbe(Duration timeout, Resolver resolver) {
+    public PortProbe(Duration timeout, Resolver resolver) {
         this.timeoutMillis = Math.toIntExact(Math.max(timeout.toMillis(), MIN_TIMEOUT.toMillis()));
         this.resolver = resolver;
     }
 
     /** Finds the addresses of a host. */
     @FunctionalInterface
-    interface Resolver {
+    public interface Resolver {
         InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
     /** What was found at a port. */
-    enum Result {
+    public enum Result {
         /** The connection was refused, or there was no answer in time. */
         SILENT(0),
         /** This host could not ask: the name cannot be resolved, or it has no route to that network. */
@@ -57,7 +57,7 @@ final class PortProbe {
     }
 
     /** Tries all addresses of the host. It is silent only if all of them are. */
-    Result probe(HostPort port) {
+    public Result probe(HostPort port) {
         try {
             return Arrays.stream(resolver.resolve(port.host()))
                     .map(address -> probe(new InetSocketAddress(address, port.port())))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.context;
+package dev.muster.host;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -17,7 +17,7 @@ public final class Deadline {
     }
 
     /** Returns a deadline that expires after this time. */
-    static Deadline after(Duration length, LongSupplier nanoTime) {
+    public static Deadline after(Duration length, LongSupplier nanoTime) {
         return new Deadline(length, nanoTime);
     }
 

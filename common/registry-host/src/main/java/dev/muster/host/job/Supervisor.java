@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.job;
+package dev.muster.host.job;
 
-import dev.muster.client.MusterLock;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Lets a job run while a lock is held, and ends it before another process can acquire the lock. Use it once. */
 public final class Supervisor {
@@ -32,13 +32,21 @@ public final class Supervisor {
 
     private static final int NAMED_PROCESSES = 5;
 
-    private final MusterLock lock;
+    private final String lock;
+    private final Supplier<Duration> remainingTime;
     private final Duration ttl;
     private final LongSupplier nanoTime;
     private final Consumer<String> messages;
 
-    public Supervisor(MusterLock lock, Duration ttl, LongSupplier nanoTime, Consumer<String> messages) {
+    /** Creates a supervisor for the lock of this name, which is certainly held for {@code remainingTime}. */
+    public Supervisor(
+            String lock,
+            Supplier<Duration> remainingTime,
+            Duration ttl,
+            LongSupplier nanoTime,
+            Consumer<String> messages) {
         this.lock = lock;
+        this.remainingTime = remainingTime;
         this.ttl = ttl;
         this.nanoTime = nanoTime;
         this.messages = messages;
@@ -46,7 +54,7 @@ public final class Supervisor {
 
     /** Returns the time after which the job must be killed if the lock is not renewed. */
     public Duration limit() {
-        return lock.remainingTime().plus(timeForTheEnd());
+        return remainingTime.get().plus(timeForTheEnd());
     }
 
     /** Returns when no process of the job is left, so that the caller may release the lock. */
@@ -65,7 +73,7 @@ public final class Supervisor {
             }
             // A paused wrapper passes no signal on. It loses the lock after the same time as a paused JVM.
             Duration held =
-                    min(lock.remainingTime(), ttl.multipliedBy(2).dividedBy(3).minus(since(wrapperRan)));
+                    min(remainingTime.get(), ttl.multipliedBy(2).dividedBy(3).minus(since(wrapperRan)));
             if (held.isNegative() || held.isZero() || job.wasKilled()) {
                 return lose(job);
             }
@@ -74,7 +82,7 @@ public final class Supervisor {
                 firstRan = nanoTime.getAsLong();
             } else if (!explained && since(firstRan).compareTo(NOTICE_DELAY) >= 0) {
                 explained = true;
-                messages.accept("the command has ended; the lock " + lock.name()
+                messages.accept("the command has ended; the lock " + lock
                         + " is held until the processes that it has started end, too: " + names(job.leftBehind()));
             }
             job.await(min(held, pause(begin)));
@@ -85,7 +93,7 @@ public final class Supervisor {
     private Outcome lose(Job job) {
         long begin = nanoTime.getAsLong();
         job.terminate();
-        messages.accept("the lock " + lock.name() + " is lost; stopping the command");
+        messages.accept("the lock " + lock + " is lost; stopping the command");
         while (job.poll() && since(begin).compareTo(timeForTheEnd()) < 0) {
             job.await(min(timeForTheEnd().minus(since(begin)), pause(begin)));
         }
@@ -100,7 +108,7 @@ public final class Supervisor {
         for (job.kill(); job.poll(); job.kill()) {
             if (!explained && since(begin).compareTo(NOTICE_DELAY) >= 0) {
                 explained = true;
-                messages.accept("processes of the command cannot be killed, and may run without the lock " + lock.name()
+                messages.accept("processes of the command cannot be killed, and may run without the lock " + lock
                         + "; see whether they belong to another user or wait for a device");
             }
             job.await(pause(begin));

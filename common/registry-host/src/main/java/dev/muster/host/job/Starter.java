@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.job;
+package dev.muster.host.job;
 
-import dev.muster.cli.context.CliException;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -13,7 +12,7 @@ public interface Starter {
      * Returns the launcher if it has stayed to start the command, and otherwise a starter within this process.
      *
      * @param typed how many words at the end of the command are the last arguments of this process, and not from a file
-     * @throws CliException if the command would get other bytes than the caller has given
+     * @throws IllegalArgumentException if the command would get other bytes than the caller has given
      */
     static Starter of(Map<String, String> environment, List<String> command, int typed) {
         String launcher = environment.getOrDefault(LauncherStarter.VARIABLE, "");

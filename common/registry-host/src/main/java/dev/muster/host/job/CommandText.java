@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.job;
+package dev.muster.host.job;
 
-import dev.muster.cli.context.CliException;
-import dev.muster.cli.context.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,8 +20,7 @@ final class CommandText {
     static void check(List<String> command) {
         for (String word : command) {
             if (word.contains(REPLACEMENT) && !wasGiven(word)) {
-                throw new CliException(
-                        ExitCode.INVALID,
+                throw new IllegalArgumentException(
                         "the argument '" + word + "' of the command cannot be passed on unchanged (expected: UTF-8);"
                                 + " put the command into a script");
             }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.job;
+package dev.muster.host.job;
 
-import dev.muster.cli.context.CliException;
-import dev.muster.cli.context.ExitCode;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,10 +42,8 @@ final class Helpers {
         try {
             return builder.start();
         } catch (IOException e) {
-            throw new CliException(
-                    ExitCode.ERROR,
-                    "cannot start a process: " + e.getMessage() + " (expected: bash and cat on the PATH)",
-                    e);
+            throw new JobException(
+                    "cannot start a process: " + e.getMessage() + " (expected: bash and cat on the PATH)", e);
         }
     }
 

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.job;
+package dev.muster.host.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.cli.job.Supervisor.Outcome;
-import dev.muster.client.MusterLock;
-import dev.muster.client.Subscription;
+import dev.muster.host.job.Supervisor.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,7 +122,7 @@ final class SupervisorTest {
     }
 
     private Outcome supervise() {
-        return new Supervisor(new Lock(), Duration.ofSeconds(12), () -> now * 1_000_000, messages::add)
+        return new Supervisor("job", this::remainingTime, Duration.ofSeconds(12), () -> now * 1_000_000, messages::add)
                 .supervise(new Processes());
     }
 
@@ -173,40 +171,7 @@ final class SupervisorTest {
         }
     }
 
-    private final class Lock implements MusterLock {
-        @Override
-        public String name() {
-            return "job";
-        }
-
-        @Override
-        public long token() {
-            return 1;
-        }
-
-        @Override
-        public boolean isHeld() {
-            return !remainingTime().isZero();
-        }
-
-        @Override
-        public Duration remainingTime() {
-            return Duration.ofMillis(now >= takenAway ? 0 : Math.max(0, Math.min(now, lastRenewal) + HELD - now));
-        }
-
-        @Override
-        public Subscription onLost(Runnable listener) {
-            return () -> {};
-        }
-
-        @Override
-        public void keepFor(Duration time) {
-            throw new AssertionError("only the command keeps the lock");
-        }
-
-        @Override
-        public void close() {
-            throw new AssertionError("only the command releases the lock");
-        }
+    private Duration remainingTime() {
+        return Duration.ofMillis(now >= takenAway ? 0 : Math.max(0, Math.min(now, lastRenewal) + HELD - now));
     }
 }

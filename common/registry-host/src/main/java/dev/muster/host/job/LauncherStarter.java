@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.job;
+package dev.muster.host.job;
 
-import dev.muster.cli.context.CliException;
-import dev.muster.cli.context.ExitCode;
 import java.io.BufferedReader;
 import java.io.FileOutputStream;
 import java.io.FileReader;
@@ -63,8 +61,7 @@ final class LauncherStarter implements Starter {
             reader.start();
             return starter;
         } catch (IOException e) {
-            throw new CliException(
-                    ExitCode.ERROR, "cannot reach the launcher: " + e.getMessage() + "; do not set " + VARIABLE, e);
+            throw new JobException("cannot reach the launcher: " + e.getMessage() + "; do not set " + VARIABLE, e);
         }
     }
 
@@ -126,7 +123,7 @@ final class LauncherStarter implements Starter {
 
     @Override
     public int exitCode() {
-        return ExitCode.OK.number();
+        return 0;
     }
 
     @Override
