@@ -1,11 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.probe;
 
+import dev.muster.config.check.CheckProblem;
 import dev.muster.host.ListenerTable;
+import dev.muster.host.probe.ProbeClient;
+import dev.muster.host.probe.ProbeOutcome;
+import dev.muster.host.probe.ProbeRequest;
+import dev.muster.host.probe.ProbeRequest.Protocol;
+import dev.muster.host.probe.ProbeRequest.Sender;
+import dev.muster.host.probe.ProbeRequest.Tls;
 import dev.muster.keeper.manifest.Manifest.Target;
 import dev.muster.keeper.manifest.Template;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URL;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 
 /**
  * Runs health checks. A check that does not finish before its timeout has failed. Its thread is then interrupted, which closes its
@@ -24,8 +39,11 @@ public final class Prober implements AutoCloseable {
     private static final File DEV_NULL = new File("/dev/null");
     private static final Set<String> INHERITED_VARIABLES = Set.of("PATH", "HOME", "LANG", "LC_CTYPE", "LC_ALL");
     private static final int MAX_RUNNING = 256;
+    private static final Set<ProbeOutcome> NOT_CONNECTED =
+            Set.of(new ProbeOutcome.Failed(CheckProblem.REFUSED), new ProbeOutcome.Failed(CheckProblem.UNREACHABLE));
 
     private final ProbeThreads threads;
+    private final ProbeClient sockets = new ProbeClient();
 
     /** Creates a prober that runs up to {@value #MAX_RUNNING} checks at once. */
     public Prober() {
@@ -54,6 +72,7 @@ public final class Prober implements AutoCloseable {
     @Override
     public void close() {
         threads.close();
+        sockets.close();
     }
 
     private static boolean run(FutureTask<Boolean> check) {
@@ -68,21 +87,59 @@ public final class Prober implements AutoCloseable {
         }
     }
 
-    private static boolean passes(Target target, Map<String, Integer> ports) throws IOException, InterruptedException {
+    private boolean passes(Target target, Map<String, Integer> ports)
+            throws IOException, InterruptedException, ExecutionException {
         if (target instanceof Target.Tcp tcp) {
             int port = Integer.parseInt(Template.fill(tcp.port(), ports));
-            Sockets.connect(host(tcp.host(), port), port).close();
-            return true;
+            return passes(new ProbeRequest(Sender.KEEPER, Protocol.TCP, "", "", null), host(tcp.host(), port), port);
         }
         if (target instanceof Target.Http http) {
-            return HttpHealth.succeeds(Template.fill(http.url(), ports));
+            // Unlike URI, URL finds a host that has an underscore.
+            URL url = URI.create(URI.create(Template.fill(http.url(), ports)).toASCIIString())
+                    .toURL();
+            int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
+            String authority = url.getHost() + (port == url.getDefaultPort() ? "" : ":" + port);
+            String path = (url.getPath().isEmpty() ? "/" : "") + url.getFile();
+            Tls tls = url.getProtocol().equals("https") ? allocator -> tlsEngine(url.getHost(), port) : null;
+            return passes(new ProbeRequest(Sender.KEEPER, Protocol.HTTP, authority, path, tls), url.getHost(), port);
         }
         if (target instanceof Target.Grpc grpc) {
             int port = Integer.parseInt(Template.fill(grpc.port(), ports));
-            return GrpcHealth.isServing(host(grpc.host(), port), port, grpc.service());
+            String host = host(grpc.host(), port);
+            String authority = (host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]") + ":" + port;
+            return passes(new ProbeRequest(Sender.KEEPER, Protocol.GRPC, authority, grpc.service(), null), host, port);
         }
         return commandSucceeds(((Target.Exec) target)
                 .argv().stream().map(argument -> Template.fill(argument, ports)).toList());
+    }
+
+    /** Asks the first address of the host. For gRPC, asks the first one that accepts a connection, as a channel does. */
+    private boolean passes(ProbeRequest request, String host, int port)
+            throws IOException, InterruptedException, ExecutionException {
+        for (InetAddress address : InetAddress.getAllByName(host)) {
+            CompletableFuture<ProbeOutcome> outcome = new CompletableFuture<>();
+            CompletableFuture<Runnable> abort = CompletableFuture.supplyAsync(
+                    () -> sockets.start(request, new InetSocketAddress(address, port), outcome::complete),
+                    sockets.thread());
+            try {
+                if (request.protocol() != Protocol.GRPC || !NOT_CONNECTED.contains(outcome.get())) {
+                    return outcome.get().equals(ProbeOutcome.PASSED);
+                }
+            } finally {
+                var unused = abort.thenAcceptAsync(Runnable::run, sockets.thread());
+            }
+        }
+        return false;
+    }
+
+    /** The JVM has to trust the certificate, and the certificate has to name the host. */
+    private static SSLEngine tlsEngine(String host, int port) throws GeneralSecurityException {
+        SSLEngine engine = SSLContext.getDefault().createSSLEngine(host, port);
+        engine.setUseClientMode(true);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        engine.setSSLParameters(parameters);
+        return engine;
     }
 
     private static String host(String host, int port) throws IOException {

@@ -3,7 +3,6 @@ package dev.muster.keeper.memory;
 
 import dev.muster.keeper.edge.TemplateParser;
 import dev.muster.keeper.manifest.ManifestParser;
-import dev.muster.keeper.probe.HealthParser;
 import dev.muster.support.fuzz.Fuzz;
 import dev.muster.support.fuzz.FuzzTarget;
 import dev.muster.support.fuzz.Parser;
@@ -58,7 +57,6 @@ final class KeeperFuzzTest implements FuzzTarget {
                                 \tat java.lang.Thread.sleep0(java.base@25/Native Method)
                                 \tat com.example.Main.wait(Main.java:3)
                                 """),
-                HealthParser.create(),
                 ManifestParser.create(),
                 TemplateParser.create());
     }

@@ -71,6 +71,7 @@ final class ProberTest {
             true  | HTTP/1.1 302 Found~Location: /other~~
             true  | HTTP/1.1 103 Early Hints~Link: </a>~~HTTP/1.1 200 OK~~
             true  | HTTP/1.0 200 OK~
+            true  | HTTP/1.0 200 OK
             false | HTTP/1.1 100 Continue~~HTTP/1.1 503 Service Unavailable~~
             false | HTTP/1.1 400 Bad Request~~
             false | HTTP/1.1 2000~~

@@ -10,7 +10,7 @@ import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
 import dev.muster.config.check.InvalidCheckException;
-import dev.muster.sync.probe.ProbeOutcome;
+import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.sync.probe.ProbeTarget;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@
 package dev.muster.sync.checker;
 
 import dev.muster.client.MusterClient;
-import dev.muster.sync.probe.ProbeOutcome;
+import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.sync.probe.ProbeQueue;
 import dev.muster.sync.probe.ProbeTarget;
 import dev.muster.sync.probe.SocketTransport;

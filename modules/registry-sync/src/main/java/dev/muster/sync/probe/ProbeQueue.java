@@ -3,6 +3,7 @@ package dev.muster.sync.probe;
 
 import com.google.common.net.InetAddresses;
 import dev.muster.config.check.CheckProblem;
+import dev.muster.host.probe.ProbeOutcome;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;

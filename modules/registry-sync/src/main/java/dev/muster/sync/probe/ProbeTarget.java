@@ -3,22 +3,37 @@ package dev.muster.sync.probe;
 
 import dev.muster.client.Endpoint;
 import dev.muster.config.check.Check;
+import dev.muster.host.probe.ProbeRequest;
+import dev.muster.host.probe.ProbeRequest.Protocol;
+import java.util.Set;
 
 /** What a probe asks, and whom. Immutable. */
 public record ProbeTarget(Check check, Endpoint endpoint) {
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
+    private static final Set<String> POSTGRES = Set.of("postgres", "postgresql");
 
-    boolean usesTls() {
+    ProbeRequest toRequest(TargetTls tls) {
+        Protocol protocol = switch (check.kind()) {
+            case TCP -> POSTGRES.contains(endpoint.protocol()) ? Protocol.POSTGRES : Protocol.TCP;
+            case HTTP -> Protocol.HTTP;
+            case GRPC -> Protocol.GRPC;
+        };
+        String resource = protocol == Protocol.GRPC ? check.service() : check.path();
+        return new ProbeRequest(
+                ProbeRequest.Sender.CHECKER,
+                protocol,
+                authority(),
+                resource,
+                usesTls() ? allocator -> tls.newEngine(this, allocator) : null);
+    }
+
+    private boolean usesTls() {
         return check.usesTls(endpoint.protocol());
     }
 
-    boolean isPostgres() {
-        return endpoint.protocol().equals("postgres") || endpoint.protocol().equals("postgresql");
-    }
-
     /** The host and the port as a request names them. */
-    String authority() {
+    private String authority() {
         String address = endpoint.address();
         return endpoint.port() == (usesTls() ? HTTPS_PORT : HTTP_PORT)
                 ? address.substring(0, address.lastIndexOf(':'))

@@ -1,15 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.probe;
 
-import dev.muster.config.check.CheckProblem;
-import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import dev.muster.host.probe.ProbeClient;
+import dev.muster.host.probe.ProbeOutcome;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,17 +16,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * Runs all probes on one thread, without blocking. Only the resolver of the operating system needs further threads.
- *
- * <p>A silent target costs a socket and no thread; thousands of them would fill any pool. The keeper has probes of its
- * own: they are few, take URLs and commands from a trusted file, and accept redirects as success.
- */
+/** Real sockets and DNS. The resolver of the operating system blocks, so it has threads of its own. */
 public final class SocketTransport implements Transport, AutoCloseable {
     private static final int RESOLVER_THREADS = 16;
 
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("muster-checker", true), NioIoHandler.newFactory());
+    private final ProbeClient probes = new ProbeClient();
     private final ThreadPoolExecutor resolver = new ThreadPoolExecutor(
             RESOLVER_THREADS,
             RESOLVER_THREADS,
@@ -42,11 +29,6 @@ public final class SocketTransport implements Transport, AutoCloseable {
             new LinkedBlockingQueue<>(),
             new DefaultThreadFactory("muster-checker-dns", true),
             new ThreadPoolExecutor.DiscardPolicy());
-    private final Bootstrap bootstrap = new Bootstrap()
-            .group(loop)
-            .channelFactory((ChannelFactory<Channel>) NioSocketChannel::new)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
-            .disableResolver();
     private final TargetTls tls;
 
     /** Creates a transport that trusts these authorities; those of the JVM if there are none. */
@@ -57,13 +39,13 @@ public final class SocketTransport implements Transport, AutoCloseable {
 
     /** Returns the thread of all calls and callbacks. */
     public ScheduledExecutorService thread() {
-        return loop;
+        return probes.thread();
     }
 
     @Override
     public void resolve(String name, Consumer<List<InetAddress>> receiver) {
         var unused =
-                CompletableFuture.supplyAsync(() -> addresses(name), resolver).thenAcceptAsync(receiver, loop);
+                CompletableFuture.supplyAsync(() -> addresses(name), resolver).thenAcceptAsync(receiver, thread());
     }
 
     private static List<InetAddress> addresses(String name) {
@@ -76,20 +58,13 @@ public final class SocketTransport implements Transport, AutoCloseable {
 
     @Override
     public Runnable start(ProbeTarget target, InetSocketAddress address, Consumer<ProbeOutcome> receiver) {
-        // Connections that close() ends say nothing about their targets.
-        ProbeConnection connection = new ProbeConnection(target, tls, outcome -> {
-            if (!loop.isShuttingDown()) {
-                receiver.accept(outcome);
-            }
-        });
-        connection.open(bootstrap, address);
-        return () -> connection.fail(CheckProblem.TIMEOUT);
+        return probes.start(target.toRequest(tls), address, receiver);
     }
 
     /** Ends all probes without an outcome. Called on another thread. */
     @Override
     public void close() {
         resolver.shutdownNow();
-        var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+        probes.close();
     }
 }

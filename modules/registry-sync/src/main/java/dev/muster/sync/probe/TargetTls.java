@@ -7,12 +7,12 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /** TLS towards targets. It presents no certificate. Contexts are created when a check needs them. Confined to the event loop. */
@@ -30,7 +30,7 @@ final class TargetTls {
         this.authorities = List.copyOf(authorities);
     }
 
-    SslHandler newHandler(ProbeTarget target, ByteBufAllocator allocator) throws SSLException {
+    SSLEngine newEngine(ProbeTarget target, ByteBufAllocator allocator) throws SSLException {
         Use use = new Use(target.check().verify(), target.check().kind() == Check.Kind.GRPC);
         SslContext context = contexts.get(use);
         if (context == null) {
@@ -39,12 +39,10 @@ final class TargetTls {
         }
         String host = target.endpoint().host();
         // Certificates have names without the final dot.
-        SslHandler handler = context.newHandler(
+        return context.newEngine(
                 allocator,
                 host.endsWith(".") ? host.substring(0, host.length() - 1) : host,
                 target.endpoint().port());
-        handler.setHandshakeTimeoutMillis(0);
-        return handler;
     }
 
     private SslContext newContext(Use use) throws SSLException {

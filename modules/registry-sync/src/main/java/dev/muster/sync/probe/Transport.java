@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.probe;
 
+import dev.muster.host.probe.ProbeOutcome;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -7,6 +7,7 @@ import com.google.common.net.InetAddresses;
 import dev.muster.client.Endpoint;
 import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
+import dev.muster.host.probe.ProbeOutcome;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

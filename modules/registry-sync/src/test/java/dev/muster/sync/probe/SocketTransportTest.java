@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.Endpoint;
 import dev.muster.config.check.Check;
+import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.support.FreePorts;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
@@ -113,7 +114,7 @@ final class SocketTransportTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, passed", "100, bad answer"})
+    @CsvSource({"200, bad answer", "100, bad answer"})
     void endlessHeadersLeaveNoSocket(int status, String outcome) throws Exception {
         try (ScriptedTarget target = ScriptedTarget.of(socket -> {
             sends("HTTP/1.1 " + status + "\r\n").run(socket);

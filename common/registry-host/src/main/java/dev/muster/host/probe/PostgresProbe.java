@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.sync.probe;
+package dev.muster.host.probe;
 
 import dev.muster.config.check.CheckProblem;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;

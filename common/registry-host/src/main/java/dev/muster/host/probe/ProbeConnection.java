@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.sync.probe;
+package dev.muster.host.probe;
 
 import com.google.common.base.Throwables;
-import dev.muster.config.check.Check;
 import dev.muster.config.check.CheckProblem;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
@@ -15,6 +14,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,18 +23,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The connection of one probe, as the last handler of its pipeline. It is closed when the probe ends. Confined to the event loop. */
 final class ProbeConnection extends ChannelInboundHandlerAdapter {
-    static final String USER_AGENT = "muster-checker";
 
-    private final ProbeTarget target;
-    private final TargetTls tls;
+    private final ProbeRequest request;
+
     private final Consumer<ProbeOutcome> receiver;
     private @Nullable Channel channel;
     private @Nullable ProbeOutcome answer;
     private boolean hasEnded;
 
-    ProbeConnection(ProbeTarget target, TargetTls tls, Consumer<ProbeOutcome> receiver) {
-        this.target = target;
-        this.tls = tls;
+    ProbeConnection(ProbeRequest request, Consumer<ProbeOutcome> receiver) {
+        this.request = request;
+
         this.receiver = receiver;
     }
 
@@ -49,22 +48,24 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
         channel = opened;
         try {
             addHandlers(opened.pipeline());
-        } catch (SSLException | RuntimeException e) {
+        } catch (SSLException | GeneralSecurityException | RuntimeException e) {
             giveUp(e);
             return;
         }
         var unused = opened.connect(address).addListener(connected -> {
             if (!connected.isSuccess()) {
                 notConnected(Throwables.getRootCause(connected.cause()));
-            } else if (target.check().kind() == Check.Kind.TCP && !target.isPostgres()) {
+            } else if (request.protocol() == ProbeRequest.Protocol.TCP) {
                 end(ProbeOutcome.PASSED);
             }
         });
     }
 
-    void addHandlers(ChannelPipeline pipeline) throws SSLException {
-        if (target.usesTls()) {
-            SslHandler handler = tls.newHandler(target, pipeline.channel().alloc());
+    void addHandlers(ChannelPipeline pipeline) throws SSLException, GeneralSecurityException {
+        ProbeRequest.Tls tls = request.tls();
+        if (tls != null) {
+            SslHandler handler = new SslHandler(tls.newEngine(pipeline.channel().alloc()));
+            handler.setHandshakeTimeoutMillis(0);
             var unused = handler.handshakeFuture().addListener(handshake -> {
                 if (!handshake.isSuccess()) {
                     broken(handshake.cause());
@@ -72,14 +73,11 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
             });
             pipeline.addLast(handler);
         }
-        switch (target.check().kind()) {
-            case TCP -> {
-                if (target.isPostgres()) {
-                    pipeline.addLast(new PostgresProbe(this));
-                }
-            }
-            case HTTP -> pipeline.addLast(new HttpProbe(target, this));
-            case GRPC -> pipeline.addLast(GrpcProbe.newCodec(), new GrpcProbe(target, this));
+        switch (request.protocol()) {
+            case TCP -> {}
+            case POSTGRES -> pipeline.addLast(new PostgresProbe(this));
+            case HTTP -> pipeline.addLast(new HttpProbe(request, this));
+            case GRPC -> pipeline.addLast(GrpcProbe.newCodec(), new GrpcProbe(request, this));
         }
         pipeline.addLast(this);
     }
@@ -149,7 +147,7 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
 
     /** Ends a probe whose target sends without end. */
     private static final class ByteLimit extends ChannelInboundHandlerAdapter {
-        private static final int MAX_BYTES = 128 * 1024;
+        private static final int MAX_BYTES = 384 * 1024;
 
         private final ProbeConnection connection;
         private long bytes;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.sync.probe;
+package dev.muster.host.probe;
 
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -34,12 +34,12 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
 
     private static final int MAX_RESPONSE_BYTES = 1_024;
 
-    private final ProbeTarget target;
+    private final ProbeRequest request;
     private final ProbeConnection connection;
     private final ByteBuffer response = ByteBuffer.allocate(MAX_RESPONSE_BYTES);
 
-    GrpcProbe(ProbeTarget target, ProbeConnection connection) {
-        this.target = target;
+    GrpcProbe(ProbeRequest request, ProbeConnection connection) {
+        this.request = request;
         this.connection = connection;
     }
 
@@ -53,15 +53,15 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
     public void channelActive(ChannelHandlerContext context) {
         Http2Headers headers = new DefaultHttp2Headers()
                 .method("POST")
-                .scheme(target.usesTls() ? "https" : "http")
-                .authority(target.authority())
+                .scheme(request.tls() != null ? "https" : "http")
+                .authority(request.authority())
                 .path("/grpc.health.v1.Health/Check")
                 .add("content-type", "application/grpc")
                 .add("te", "trailers")
-                .add("user-agent", ProbeConnection.USER_AGENT);
-        byte[] request = StringValue.of(target.check().service()).toByteArray();
+                .add("user-agent", request.userAgent());
+        byte[] name = StringValue.of(request.resource()).toByteArray();
         ByteBuf message =
-                context.alloc().buffer().writeByte(0).writeInt(request.length).writeBytes(request);
+                context.alloc().buffer().writeByte(0).writeInt(name.length).writeBytes(name);
         Http2FrameStream stream = newStream();
         var unusedHeaders = context.write(new DefaultHttp2HeadersFrame(headers).stream(stream));
         var unusedData = context.writeAndFlush(new DefaultHttp2DataFrame(message, true).stream(stream));
