@@ -2,7 +2,7 @@
 package dev.muster.cli;
 
 import dev.muster.cli.context.GlobalOptions;
-import dev.muster.cli.output.Durations;
+import dev.muster.config.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -44,6 +44,18 @@ final class Guard {
             [[ $found == ' ' ]] || { echo killed; kill -s KILL $found; }
             """;
 
+    /**
+     * Takes the mark, and then checks that the guard still listens. The guard stops listening before it searches for the mark. So a
+     * command that is late either does not begin or is found.
+     */
+    private static final String PREFIX = """
+            ulimit -S -x "$1" 2>/dev/null
+            if [[ -e /proc/self/fd ]]; then [[ -e /proc/$2/fd/0 ]]; else kill -s 0 "$2"; fi || exit 9
+            export MUSTER_LOCK_MARKS=${MUSTER_LOCK_MARKS:+$MUSTER_LOCK_MARKS }$1 ${3:+MUSTER_FENCING_TOKEN=$3}
+            shift 3
+            exec -- "$@"
+            """;
+
     /** Keeps a line shorter than the buffer of a pipe. The guard finds further members itself. */
     private static final int MEMBERS_IN_A_LINE = 200;
 
@@ -64,6 +76,11 @@ final class Guard {
     /** At least a millisecond, because bash reads nothing with a timeout of 0. */
     private static String seconds(Duration time) {
         return BigDecimal.valueOf(Math.max(1, time.toMillis()), 3).toPlainString();
+    }
+
+    /** Returns the words before a command that put it under this guard. The fencing token may be empty. */
+    List<String> prefix(Mark mark, String token) {
+        return Helpers.bash(PREFIX, "muster", List.of(mark.toString(), Long.toString(id()), token));
     }
 
     long id() {

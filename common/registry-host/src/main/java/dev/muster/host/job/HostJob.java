@@ -14,18 +14,6 @@ import java.util.function.Consumer;
  * terminal. Only {@link #signal} and {@link #wake} are thread-safe.
  */
 public final class HostJob implements Job, AutoCloseable {
-    /**
-     * Takes the mark, and then checks that the guard still listens. The guard stops listening before it searches for the mark. So a
-     * command that is late either does not begin or is found.
-     */
-    private static final String PREFIX = """
-            ulimit -S -x "$1" 2>/dev/null
-            if [[ -e /proc/self/fd ]]; then [[ -e /proc/$2/fd/0 ]]; else kill -s 0 "$2"; fi || exit 9
-            export MUSTER_LOCK_MARKS=${MUSTER_LOCK_MARKS:+$MUSTER_LOCK_MARKS }$1 MUSTER_FENCING_TOKEN=$3
-            shift 3
-            exec -- "$@"
-            """;
-
     private final ProcessTable table = ProcessTable.ofThisHost();
     private final Mark mark = Mark.random(new SecureRandom());
     private final Semaphore changes = new Semaphore(0);
@@ -49,12 +37,8 @@ public final class HostJob implements Job, AutoCloseable {
 
     /** Starts the command with this fencing token. */
     public void start(long token) {
-        List<String> arguments = List.of(mark.toString(), Long.toString(guard.id()), Long.toString(token));
         starter.start(
-                Helpers.bash(PREFIX, "muster", arguments),
-                Guard.command(mark, Duration.ZERO),
-                this::signal,
-                this::wake);
+                guard.prefix(mark, Long.toString(token)), Guard.command(mark, Duration.ZERO), this::signal, this::wake);
     }
 
     /** Passes on a signal that this process has received. */

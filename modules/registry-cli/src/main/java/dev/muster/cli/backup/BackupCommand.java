@@ -1,21 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.backup;
 
+import com.google.gson.JsonObject;
 import dev.muster.backup.BackupDraft;
 import dev.muster.backup.BackupFile;
 import dev.muster.backup.BackupFolder;
 import dev.muster.backup.BackupSummary;
-import dev.muster.backup.FollowedSite;
 import dev.muster.backup.Restore;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.BackupView;
+import dev.muster.cli.output.Columns;
+import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.Output;
 import dev.muster.client.AccessList;
 import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
 import dev.muster.config.FileProblem;
+import dev.muster.sync.backup.BackupFolderWriter;
+import dev.muster.sync.backup.BackupFolderWriter.Lag;
+import dev.muster.sync.backup.BackupPlan;
+import dev.muster.sync.backup.RegularBackups;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +38,10 @@ import picocli.CommandLine.Parameters;
 @Command(name = "backup", addMethodSubcommands = false, header = "Saves, checks and restores the whole registry.")
 public final class BackupCommand {
     private static final String FILE_HELP = "The backup: a file, or the folder of 'backup follow'.";
+
+    private static final Columns<Lag> LAG_COLUMNS = Columns.<Lag>none()
+            .number("REVISION", lag -> Long.toUnsignedString(lag.durable()))
+            .number("BEHIND", lag -> Long.toString(lag.behind()));
 
     private final Context context;
 
@@ -83,10 +93,17 @@ public final class BackupCommand {
                             description =
                                     "An existing folder, on another disk than the nodes. Other files in it are left alone.")
                     Path folder,
-            @Mixin BackupPlan plan) {
-        plan.validate();
-        return context.withClient(client -> RegularBackups.run(context, client, folder, plan, plan.roundTime()))
-                .number();
+            @Mixin BackupOptions options) {
+        BackupPlan plan = options.plan();
+        if (!context.callWithClient(
+                client -> RegularBackups.run(new DaemonOutput(context), client, folder, plan, plan.roundTime()))) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    folder
+                            + ": another 'muster backup run' on this host uses the same folder, and has replaced this one"
+                            + " (expected: one for each folder)");
+        }
+        return ExitCode.OK.number();
     }
 
     @Command(
@@ -110,8 +127,8 @@ public final class BackupCommand {
                             paramLabel = "FILE",
                             description = "The new file for the token, which only you can read.")
                     Path token,
-            @Mixin BackupPlan plan) {
-        plan.validate();
+            @Mixin BackupOptions options) {
+        BackupPlan plan = options.plan();
         if (!Files.isDirectory(folder)) {
             throw new CliException(
                     ExitCode.INVALID, folder + ": not found (expected: an existing folder for the backups)");
@@ -155,21 +172,21 @@ public final class BackupCommand {
                             paramLabel = "FOLDER",
                             description = "A folder that contains only this backup, on another host than the nodes.")
                     Path target) {
+        Output.Feed<Lag> feed = context.output().feed(LAG_COLUMNS, BackupCommand::json);
+        boolean usesTls = context.settings().tls().isPresent();
         return context.withClient(client -> {
-                    try (FollowedSite site = FollowedSite.open(target);
-                            BackupFolder folder = BackupFolder.open(target);
-                            BackupRegistration entry =
-                                    BackupRegistration.announce(context, client, target, folder.revision())) {
-                        ContactRecorder contacts = new ContactRecorder(context, client.cluster(), site);
-                        LastingEntry lasting = new LastingEntry(
-                                context, client, BackupInstance.lastFollowed(target, folder.revision()));
-                        new BackupFolderWriter(context, folder, entry, lasting, contacts).follow(client.backups());
-                        return ExitCode.OK;
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(FileProblem.text(e), e);
-                    }
+                    BackupFolderWriter.follow(
+                            new DaemonOutput(context), client, usesTls, target, lag -> feed.add(List.of(lag)));
+                    return ExitCode.OK;
                 })
                 .number();
+    }
+
+    private static JsonObject json(Lag lag) {
+        return new JsonFields()
+                .number("revision", lag.durable())
+                .number("behind", lag.behind())
+                .toObject();
     }
 
     @Command(

@@ -5,6 +5,7 @@ import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.YamlText;
+import dev.muster.sync.backup.BackupPlan;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.context;
 
-import dev.muster.cli.output.Durations;
 import dev.muster.cli.output.EventView;
 import dev.muster.client.AccessRule;
 import dev.muster.client.Consistency;
@@ -10,6 +9,7 @@ import dev.muster.client.EventType;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.Key;
+import dev.muster.config.Durations;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;

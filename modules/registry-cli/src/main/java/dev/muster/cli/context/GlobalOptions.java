@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.context;
 
-import dev.muster.cli.output.Durations;
 import dev.muster.cli.output.Format;
+import dev.muster.config.Durations;
 import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
 import dev.muster.config.node.Endpoints;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.context;
 
-import dev.muster.cli.output.Durations;
+import dev.muster.config.Durations;
 import dev.muster.config.TimeText;
 import java.time.DateTimeException;
 import java.time.Duration;

@@ -4,6 +4,7 @@ package dev.muster.cli.doctor;
 import dev.muster.cli.output.BackupReport;
 import dev.muster.cli.output.BackupReports;
 import dev.muster.cli.output.RegularBackup;
+import dev.muster.sync.backup.RegularBackups;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,7 +43,7 @@ final class BackupCheck implements DoctorCheck {
             if (backup instanceof RegularBackup regular && regular.foreign() > 0) {
                 findings.add(Finding.note(
                         SUBJECT,
-                        "the " + backup.place() + ": " + RegularBackup.foreignText(regular.foreign()),
+                        "the " + backup.place() + ": " + RegularBackups.foreignText(regular.foreign()),
                         "if this cluster has lost its data, restore one; otherwise move them to another folder"));
             }
         }

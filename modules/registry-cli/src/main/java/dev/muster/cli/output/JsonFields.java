@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import dev.muster.config.Durations;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,6 +4,7 @@ package dev.muster.cli.output;
 import com.google.gson.JsonObject;
 import dev.muster.backup.BackupSummary;
 import dev.muster.backup.SiteContact;
+import dev.muster.config.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

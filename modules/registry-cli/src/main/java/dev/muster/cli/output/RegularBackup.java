@@ -2,6 +2,8 @@
 package dev.muster.cli.output;
 
 import com.google.gson.JsonObject;
+import dev.muster.config.Durations;
+import dev.muster.sync.backup.RegularBackups;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -19,13 +21,6 @@ import java.util.Optional;
 public record RegularBackup(
         BackupLag lag, Optional<Instant> lastGood, Duration age, Duration interval, long foreign, String problem)
         implements BackupReport {
-    /** Says that a folder has this number of backups of other clusters or epochs. */
-    public static String foreignText(long count) {
-        return count == 1
-                ? "1 backup of another cluster or epoch is there, too"
-                : count + " backups of another cluster or epoch are there, too";
-    }
-
     @Override
     public String host() {
         return lag.host();
@@ -47,7 +42,8 @@ public record RegularBackup(
         String place = place() + ": ";
         String newest = lastGood.map(time -> "last good one " + Durations.rough(age) + " ago")
                 .orElse("no good one yet");
-        String warnings = (problem.isEmpty() ? "" : problem + "; ") + (foreign == 0 ? "" : foreignText(foreign) + "; ");
+        String warnings = (problem.isEmpty() ? "" : problem + "; ")
+                + (foreign == 0 ? "" : RegularBackups.foreignText(foreign) + "; ");
         return warnings.isEmpty() ? place + newest : "warning: " + place + warnings + newest;
     }
 

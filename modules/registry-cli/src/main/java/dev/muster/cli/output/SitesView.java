@@ -2,6 +2,7 @@
 package dev.muster.cli.output;
 
 import com.google.gson.JsonObject;
+import dev.muster.config.Durations;
 import dev.muster.config.site.FailoverReport;
 import dev.muster.config.site.SiteReport;
 import java.time.Instant;

@@ -3,6 +3,7 @@ package dev.muster.cli.output;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.muster.config.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

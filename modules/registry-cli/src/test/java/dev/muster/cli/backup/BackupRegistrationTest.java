@@ -11,6 +11,7 @@ import dev.muster.cli.output.Console;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.host.StopSignal;
+import dev.muster.sync.backup.BackupRegistration;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class BackupRegistrationTest {
             new StopSignal(),
             () -> nanos);
     private final BackupRegistration registration =
-            BackupRegistration.announce(context, muster, Path.of("/b/../backup"), 5);
+            BackupRegistration.announce(new DaemonOutput(context), muster, Path.of("/b/../backup"), 5);
 
     @Test
     void theFolderIsRegisteredWithItsPlaceUntilItFollowsNoMore() {

@@ -14,6 +14,7 @@ import dev.muster.client.AccessRole;
 import dev.muster.client.AccessRule;
 import dev.muster.client.Permission;
 import dev.muster.config.system.BackupNames;
+import dev.muster.sync.backup.ClusterEpoch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -21,6 +21,7 @@ import dev.muster.client.LookupResult;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.Position;
 import dev.muster.client.Registration.State;
+import dev.muster.sync.backup.RegularBackups;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -357,9 +358,13 @@ final class RegularBackupsTest {
                 shell.stop,
                 System::nanoTime);
         running = CompletableFuture.supplyAsync(() -> {
-            ExitCode exitCode =
-                    RegularBackups.run(context, shell.muster, folder, new BackupPlan(), Duration.ofMillis(100));
-            return new Run(exitCode.number(), "", "");
+            boolean stopped = RegularBackups.run(
+                    new DaemonOutput(context),
+                    shell.muster,
+                    folder,
+                    new BackupOptions().plan(),
+                    Duration.ofMillis(100));
+            return new Run(stopped ? 0 : 1, "", "");
         });
 
         assertThat(metadata(awaitReport(InstanceStatus.DOWN)).get("problem"))

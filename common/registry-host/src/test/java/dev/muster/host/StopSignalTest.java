@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.context;
+package dev.muster.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.host.StopSignal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

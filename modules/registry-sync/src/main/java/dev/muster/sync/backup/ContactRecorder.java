@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
 import dev.muster.backup.FollowedSite;
 import dev.muster.backup.SiteContact;
-import dev.muster.cli.context.Context;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.Member;
 import dev.muster.client.MusterException;
@@ -22,7 +21,7 @@ final class ContactRecorder {
     private static final Duration WRITE_INTERVAL = Duration.ofSeconds(1);
     private static final Duration MEMBERS_INTERVAL = Duration.ofMinutes(1);
 
-    private final Context context;
+    private final BackupContext context;
     private final ClusterAdmin cluster;
     private final FollowedSite site;
     private final boolean tls;
@@ -30,11 +29,11 @@ final class ContactRecorder {
     private Deadline nextWrite;
     private Deadline nextQuery;
 
-    ContactRecorder(Context context, ClusterAdmin cluster, FollowedSite site) throws IOException {
+    ContactRecorder(BackupContext context, ClusterAdmin cluster, FollowedSite site, boolean tls) throws IOException {
         this.context = context;
         this.cluster = cluster;
         this.site = site;
-        this.tls = context.settings().tls().isPresent();
+        this.tls = tls;
         this.endpoints = site.contact().map(SiteContact::endpoints).orElse(List.of());
         this.nextWrite = context.deadline(Duration.ZERO);
         this.nextQuery = context.deadline(Duration.ZERO);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
-import dev.muster.cli.output.TerminalText;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
@@ -65,7 +64,7 @@ final class RegularBackupRegistration implements AutoCloseable {
             metadata.put(BackupNames.FOREIGN, Integer.toString(result.foreign()));
         }
         if (!result.problem().isEmpty()) {
-            metadata.put(BackupNames.PROBLEM, shorten(TerminalText.line(result.problem())));
+            metadata.put(BackupNames.PROBLEM, shorten(result.problem()));
         }
         InstanceStatus status = result.problem().isEmpty() ? InstanceStatus.UP : InstanceStatus.DOWN;
         if (registration.state() == Registration.State.REFUSED) {

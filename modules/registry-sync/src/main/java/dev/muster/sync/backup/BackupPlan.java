@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
-import dev.muster.cli.context.CliException;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.config.Values;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,11 +9,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
 
-/** How often regular backups are saved, and what happens to them. Filled by picocli. */
-final class BackupPlan {
+/** How often regular backups are saved, and what happens to them. {@code program} receives each backup. Immutable. */
+public record BackupPlan(Duration every, int keep, Optional<Path> program) {
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
     private static final Duration MAX_INTERVAL = Duration.ofDays(365);
     private static final int MAX_KEPT = 10_000;
@@ -30,66 +26,28 @@ final class BackupPlan {
     /** The alert MusterBackupTooOld waits as long. */
     private static final Duration MAX_DELAY = Duration.ofHours(2);
 
-    @Option(
-            names = "--every",
-            paramLabel = "DURATION",
-            defaultValue = "24h",
-            description = "The time between two backups, 1s to 365d. Default: 24h")
-    private Duration every = Duration.ofHours(24);
-
-    @Option(
-            names = "--keep",
-            paramLabel = "COUNT",
-            defaultValue = "30",
-            description = "The number of backups to keep. Default: 30")
-    private int keep = 30;
-
-    @Option(
-            names = "--then",
-            paramLabel = "PROGRAM",
-            description =
-                    "A program that copies each backup elsewhere. Its argument is the path of the backup. It may run for "
-                            + "an hour, or for the time between two backups if that is shorter.")
-    private @Nullable Path then;
-
     /** Returns whether backups can be saved at this interval. */
-    static boolean isInterval(Duration interval) {
+    public static boolean isInterval(Duration interval) {
         return interval.compareTo(MIN_INTERVAL) >= 0 && interval.compareTo(MAX_INTERVAL) <= 0;
     }
 
     /** Returns from which age on the newest backup is too old. Leaves time to save and copy the next one. */
-    static Duration maxAge(Duration interval) {
+    public static Duration maxAge(Duration interval) {
         return interval.plus(min(max(interval, MIN_ROUND_TIME), MAX_DELAY));
     }
 
-    /** @throws CliException if a value is invalid */
-    void validate() {
+    /** @throws IllegalArgumentException if a value is invalid */
+    public BackupPlan {
         if (!isInterval(every)) {
-            throw new CliException(ExitCode.INVALID, "--every: " + Values.text(every) + " (expected: 1s to 365d)");
+            throw new IllegalArgumentException("--every: " + Values.text(every) + " (expected: 1s to 365d)");
         }
         if (keep < 1 || keep > MAX_KEPT) {
-            throw new CliException(ExitCode.INVALID, "--keep: " + keep + " (expected: 1 to " + MAX_KEPT + ")");
+            throw new IllegalArgumentException("--keep: " + keep + " (expected: 1 to " + MAX_KEPT + ")");
         }
-        program()
-                .filter(program -> Files.isDirectory(program) || !Files.isExecutable(program))
-                .ifPresent(program -> {
-                    throw new CliException(
-                            ExitCode.INVALID,
-                            "--then: " + program + " (expected: the path of a program that can be executed)");
-                });
-    }
-
-    Duration every() {
-        return every;
-    }
-
-    int keep() {
-        return keep;
-    }
-
-    /** Returns the absolute path of the program that receives each backup. */
-    Optional<Path> program() {
-        return Optional.ofNullable(then).map(Path::toAbsolutePath);
+        if (program.isPresent() && (Files.isDirectory(program.get()) || !Files.isExecutable(program.get()))) {
+            throw new IllegalArgumentException(
+                    "--then: " + program.get() + " (expected: the path of a program that can be executed)");
+        }
     }
 
     /** Returns how long the program may run. */
@@ -98,7 +56,7 @@ final class BackupPlan {
     }
 
     /** Returns after which time a round is reported as hanging. */
-    Duration roundTime() {
+    public Duration roundTime() {
         return max(every, MIN_ROUND_TIME);
     }
 
@@ -114,10 +72,10 @@ final class BackupPlan {
     }
 
     /** Returns the options for another command with the same plan. */
-    List<String> arguments() {
+    public List<String> arguments() {
         List<String> arguments =
                 new ArrayList<>(List.of("--every", Values.text(every), "--keep", Integer.toString(keep)));
-        program().ifPresent(program -> arguments.addAll(List.of("--then", program.toString())));
+        program.ifPresent(path -> arguments.addAll(List.of("--then", path.toString())));
         return arguments;
     }
 

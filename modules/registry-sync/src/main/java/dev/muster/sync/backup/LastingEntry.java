@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
-import dev.muster.cli.context.Context;
 import dev.muster.client.Change;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
@@ -16,13 +15,13 @@ import java.time.Duration;
 final class LastingEntry {
     private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
 
-    private final Context context;
+    private final BackupContext context;
     private final MusterClient client;
     private final ServiceInstance instance;
     private Deadline nextAttempt;
     private boolean written;
 
-    LastingEntry(Context context, MusterClient client, ServiceInstance instance) {
+    LastingEntry(BackupContext context, MusterClient client, ServiceInstance instance) {
         this.context = context;
         this.client = client;
         this.instance = instance;
@@ -39,9 +38,8 @@ final class LastingEntry {
             client.writeDirect(Change.register(instance));
             written = true;
         } catch (MusterException e) {
-            context.output()
-                    .talk("warning: the folder is not registered yet, so nothing would report the end of this process: "
-                            + e.detail());
+            context.log("warning: the folder is not registered yet, so nothing would report the end of this process: "
+                    + e.detail());
         }
     }
 }

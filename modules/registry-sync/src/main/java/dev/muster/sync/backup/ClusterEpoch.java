@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
 import dev.muster.client.Consistency;
 import dev.muster.client.LookupQuery;
@@ -10,7 +10,7 @@ import dev.muster.config.system.BackupNames;
 import dev.muster.config.system.SystemNames;
 
 /** Finds out which epoch a backup would have now. Its random id is new after each founding and each restore. Stateless. */
-final class ClusterEpoch {
+public final class ClusterEpoch {
     private ClusterEpoch() {}
 
     /**
@@ -18,7 +18,7 @@ final class ClusterEpoch {
      *
      * @throws MusterException if the cluster does not tell it
      */
-    static long ask(MusterClient client) {
+    public static long ask(MusterClient client) {
         try {
             return client.lookup(LookupQuery.of(BackupNames.SERVICE)
                             .namespace(SystemNames.NAMESPACE)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
-import dev.muster.cli.context.Context;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
@@ -20,14 +19,14 @@ import java.util.TreeMap;
  * the instance expires and an event records that. Its status is DOWN while the folder has been behind for longer than
  * {@link #STALE_AFTER}. Not thread-safe.
  */
-final class BackupRegistration implements AutoCloseable {
+public final class BackupRegistration implements AutoCloseable {
     /** A backup that has been behind for this long is stale. */
     static final Duration STALE_AFTER = Duration.ofSeconds(30);
 
     /** The revision is updated at most once in this time, and only if it changed. */
     private static final Duration UPDATE_INTERVAL = Duration.ofSeconds(10);
 
-    private final Context context;
+    private final BackupContext context;
     private final Registration registration;
     private final Map<String, String> metadata;
     private InstanceStatus status = InstanceStatus.UP;
@@ -36,7 +35,7 @@ final class BackupRegistration implements AutoCloseable {
     private Deadline staleDeadline;
 
     private BackupRegistration(
-            Context context, Registration registration, Map<String, String> metadata, long revision) {
+            BackupContext context, Registration registration, Map<String, String> metadata, long revision) {
         this.context = context;
         this.registration = registration;
         this.metadata = metadata;
@@ -50,7 +49,7 @@ final class BackupRegistration implements AutoCloseable {
      *
      * @param revision the newest durable revision in the folder
      */
-    static BackupRegistration announce(Context context, MusterClient client, Path folder, long revision) {
+    public static BackupRegistration announce(BackupContext context, MusterClient client, Path folder, long revision) {
         ServiceInstance instance =
                 BackupInstance.followed(folder).metadata(BackupNames.REVISION, Long.toUnsignedString(revision));
         Map<String, String> metadata = new TreeMap<>(instance.metadata());
@@ -63,7 +62,7 @@ final class BackupRegistration implements AutoCloseable {
      * @param revision the newest durable revision in the folder
      * @param behind the number of revisions that the folder is behind the node
      */
-    void report(long revision, long behind) {
+    public void report(long revision, long behind) {
         if (behind == 0) {
             staleDeadline = context.deadline(STALE_AFTER);
         }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
 import dev.muster.backup.BackupArchive.Whole;
 import dev.muster.client.Endpoint;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.cli.context.Converters;
+import dev.muster.config.Durations;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 final class BackupPlanTest {
     private static final Instant NOW = Instant.parse("2026-12-22T12:00:00Z");
@@ -44,11 +44,6 @@ final class BackupPlanTest {
     }
 
     private static BackupPlan plan(String every) {
-        BackupPlan plan = new BackupPlan();
-        CommandLine line = new CommandLine(CommandLine.Model.CommandSpec.create()
-                .addMixin("plan", CommandLine.Model.CommandSpec.forAnnotatedObject(plan)));
-        Converters.register(line);
-        line.parseArgs("--every", every);
-        return plan;
+        return new BackupPlan(Durations.parse(every), 30, Optional.empty());
     }
 }

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
-import com.google.gson.JsonObject;
 import dev.muster.backup.BackupFolder;
-import dev.muster.cli.context.Context;
-import dev.muster.cli.output.Columns;
-import dev.muster.cli.output.JsonFields;
-import dev.muster.cli.output.Output;
+import dev.muster.backup.FollowedSite;
 import dev.muster.client.Backups;
+import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.Position;
 import dev.muster.config.FileProblem;
@@ -15,57 +12,48 @@ import dev.muster.host.Deadline;
 import dev.muster.host.StopSignal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Receives a followed backup and writes it to a folder. Prints the progress about once per second and reports it to the
  * {@link BackupRegistration} and the {@link ContactRecorder}. One thread receives, and another one may stop it.
  */
-final class BackupFolderWriter implements Backups.Follower {
+public final class BackupFolderWriter implements Backups.Follower {
     private static final Duration PRINT_INTERVAL = Duration.ofSeconds(1);
-    private static final Columns<Lag> COLUMNS = Columns.<Lag>none()
-            .number("REVISION", lag -> Long.toUnsignedString(lag.durable()))
-            .number("BEHIND", lag -> Long.toString(lag.behind()));
-
     /**
      * The progress of the folder.
      *
      * @param durable the newest durable revision in the folder
      * @param behind the number of revisions that the folder was behind the node when the node sent the last frame
      */
-    private record Lag(long durable, long behind) {
-        JsonObject json() {
-            return new JsonFields()
-                    .number("revision", durable)
-                    .number("behind", behind)
-                    .toObject();
-        }
-    }
+    public record Lag(long durable, long behind) {}
 
-    private final Context context;
+    private final BackupContext context;
     private final BackupFolder folder;
     private final BackupRegistration registration;
     private final LastingEntry lasting;
     private final ContactRecorder contacts;
-    private final Output.Feed<Lag> feed;
+    private final Consumer<Lag> progress;
     private Lag printed = new Lag(-1, 0);
     private Deadline nextPrint;
     private boolean stopped;
 
-    BackupFolderWriter(
-            Context context,
+    private BackupFolderWriter(
+            BackupContext context,
             BackupFolder folder,
             BackupRegistration registration,
             LastingEntry lasting,
-            ContactRecorder contacts) {
+            ContactRecorder contacts,
+            Consumer<Lag> progress) {
         this.context = context;
         this.folder = folder;
         this.registration = registration;
         this.lasting = lasting;
         this.contacts = contacts;
-        this.feed = context.output().feed(COLUMNS, Lag::json);
+        this.progress = progress;
         this.nextPrint = context.deadline(Duration.ZERO);
     }
 
@@ -73,7 +61,21 @@ final class BackupFolderWriter implements Backups.Follower {
      * Follows the cluster until the user stops the command. Another thread receives the backup, so that the stop does
      * not wait for a silent node. Nothing is written after this method has returned.
      */
-    void follow(Backups backups) {
+    public static void follow(
+            BackupContext context, MusterClient client, boolean usesTls, Path target, Consumer<Lag> progress) {
+        try (FollowedSite site = FollowedSite.open(target);
+                BackupFolder folder = BackupFolder.open(target);
+                BackupRegistration entry = BackupRegistration.announce(context, client, target, folder.revision())) {
+            ContactRecorder contacts = new ContactRecorder(context, client.cluster(), site, usesTls);
+            LastingEntry lasting =
+                    new LastingEntry(context, client, BackupInstance.lastFollowed(target, folder.revision()));
+            new BackupFolderWriter(context, folder, entry, lasting, contacts, progress).follow(client.backups());
+        } catch (IOException e) {
+            throw new UncheckedIOException(FileProblem.text(e), e);
+        }
+    }
+
+    private void follow(Backups backups) {
         byte[] token = folder.resumeToken();
         CompletableFuture<Void> received = CompletableFuture.runAsync(() -> backups.follow(token, this), task -> {
             Thread thread = new Thread(task, "backup-follow");
@@ -113,7 +115,7 @@ final class BackupFolderWriter implements Backups.Follower {
         if (nextPrint.isExpired() && !lag.equals(printed)) {
             nextPrint = context.deadline(PRINT_INTERVAL);
             printed = lag;
-            feed.add(List.of(lag));
+            progress.accept(lag);
         }
         return true;
     }
@@ -123,9 +125,8 @@ final class BackupFolderWriter implements Backups.Follower {
         if (stopped) {
             return false;
         }
-        context.output()
-                .talk("stale: revision " + Long.toUnsignedString(folder.revision())
-                        + " is durable, and no node sends newer revisions: " + failure.detail());
+        context.log("stale: revision " + Long.toUnsignedString(folder.revision())
+                + " is durable, and no node sends newer revisions: " + failure.detail());
         return true;
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.output;
+package dev.muster.config;
 
-import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 

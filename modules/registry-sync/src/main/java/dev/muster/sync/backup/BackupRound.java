@@ -1,20 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
 import dev.muster.backup.BackupArchive;
 import dev.muster.backup.BackupArchive.Contents;
 import dev.muster.backup.BackupArchive.Entry;
 import dev.muster.backup.BackupArchive.Whole;
-import dev.muster.cli.context.CliException;
-import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.context.ExitMapper;
-import dev.muster.cli.output.RegularBackup;
 import dev.muster.client.Change;
-import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
+import dev.muster.config.Durations;
 import dev.muster.config.FileProblem;
+import dev.muster.host.job.JobException;
+import dev.muster.host.job.TimedJob;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * without a lease, because the event log is too long to search for each {@code muster status}, and forgets.
  */
 final class BackupRound {
-    private final Context context;
+    private final BackupContext context;
     private final MusterClient client;
     private final Path folder;
     private final BackupPlan plan;
@@ -45,7 +43,7 @@ final class BackupRound {
     /** The backup that was restored on trial and handed to the program. */
     private @Nullable Entry completed;
 
-    BackupRound(Context context, MusterClient client, Path folder, BackupPlan plan) {
+    BackupRound(BackupContext context, MusterClient client, Path folder, BackupPlan plan) {
         this.context = context;
         this.client = client;
         this.folder = folder;
@@ -68,9 +66,9 @@ final class BackupRound {
         try {
             runSteps(now);
         } catch (IOException e) {
-            problem = FileProblem.text(e);
+            problem = context.describe(new UncheckedIOException(FileProblem.text(e), e));
         } catch (RuntimeException | OutOfMemoryError e) {
-            problem = String.valueOf(ExitMapper.toCliException(e).getMessage());
+            problem = context.describe(e);
         }
         return new Result(newest, foreign, problem);
     }
@@ -90,8 +88,7 @@ final class BackupRound {
         if (isNew) {
             // Also if an old backup is damaged, because copies elsewhere are then needed most.
             plan.program()
-                    .ifPresent(program ->
-                            BackupProgram.run(context, program, current.entry().file(), plan.programTime()));
+                    .ifPresent(program -> handOver(program, current.entry().file()));
             completed = current.entry();
         }
         if (!contents.problems().isEmpty()) {
@@ -106,14 +103,24 @@ final class BackupRound {
         client.writeDirect(Change.register(BackupInstance.last(folder, plan.every(), current)));
     }
 
+    private void handOver(Path program, Path backup) {
+        int exitCode = TimedJob.run(List.of(program.toString(), backup.toString()), plan.programTime())
+                .orElseThrow(() -> new JobException("--then " + program + ": killed, because it still ran after "
+                        + Durations.human(plan.programTime())
+                        + "; see why it hangs, or let it copy in the background"));
+        if (exitCode != 0) {
+            throw new JobException("--then " + program + ": ended with " + exitCode
+                    + " (expected: 0); the output of 'muster backup run' contains what it printed");
+        }
+    }
+
     private void countForeign(Contents contents, Whole own) {
         int count =
                 contents.whole().size() - contents.of(own.summary().epochId()).size();
         if (count > 0 && count != foreign) {
-            context.output()
-                    .talk("warning: " + folder + ": " + RegularBackup.foreignText(count)
-                            + "; they are never deleted: see with 'muster backup inspect' whether the cluster has lost its"
-                            + " data, and otherwise move them to another folder");
+            context.log("warning: " + folder + ": " + RegularBackups.foreignText(count)
+                    + "; they are never deleted: see with 'muster backup inspect' whether the cluster has lost its"
+                    + " data, and otherwise move them to another folder");
         }
         foreign = count;
     }
@@ -127,17 +134,15 @@ final class BackupRound {
                 return last.get();
             }
         }
-        Whole added =
-                archive.add(epochId, now, file -> BackupCommand.save(context, client, file, Consistency.LINEARIZABLE));
+        Whole added = archive.add(epochId, now, file -> context.save(client, file));
         saved = added.entry();
-        BackupCommand.showSaved(context.output(), added.entry().file(), added.summary());
+        context.saved(added.entry().file(), added.summary());
         return added;
     }
 
-    private static CliException damage(List<IOException> damaged) {
+    private static UncheckedIOException damage(List<IOException> damaged) {
         String others = damaged.size() == 1 ? "" : "; " + (damaged.size() - 1) + " more backups are damaged, too";
-        return new CliException(
-                ExitCode.BACKUP,
+        return new UncheckedIOException(
                 FileProblem.text(damaged.get(0)) + others
                         + "; no old backup is deleted until you have removed what is damaged",
                 damaged.get(0));

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.backup;
+package dev.muster.sync.backup;
 
-import dev.muster.cli.backup.BackupRound.Result;
-import dev.muster.cli.context.CliException;
-import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ExitCode;
-import dev.muster.cli.output.Durations;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
+import dev.muster.config.Durations;
 import dev.muster.host.StopSignal;
+import dev.muster.sync.backup.BackupRound.Result;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,16 +21,16 @@ import java.util.concurrent.TimeUnit;
  * the user stops the command. Rounds run on a thread of their own, so that one that hangs is reported, too. Not
  * thread-safe.
  */
-final class RegularBackups {
+public final class RegularBackups {
     /** While this process waits for the next backup, the computer can sleep, and its clock and the cluster can change. */
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
     /** How long an interrupted round may take to delete its temporary files. */
     private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Context context;
+    private final BackupContext context;
     private final MusterClient client;
-    private final Path folder;
+
     private final BackupPlan plan;
     private final Duration roundTime;
     private final BackupRound round;
@@ -42,19 +39,18 @@ final class RegularBackups {
     private Result last = new Result(Optional.empty(), 0, "");
 
     private RegularBackups(
-            Context context,
+            BackupContext context,
             MusterClient client,
             Path folder,
             BackupPlan plan,
             Duration roundTime,
-            BackupRound round,
             RegularBackupRegistration registration) {
         this.context = context;
         this.client = client;
-        this.folder = folder;
+
         this.plan = plan;
         this.roundTime = roundTime;
-        this.round = round;
+        this.round = new BackupRound(context, client, folder, plan);
         this.registration = registration;
     }
 
@@ -62,24 +58,24 @@ final class RegularBackups {
      * Saves backups until the user stops the command.
      *
      * @param roundTime after which time a round is reported as hanging
-     * @throws CliException if another process has taken over the folder
+     * @return false if another process has taken over the folder
      */
-    static ExitCode run(Context context, MusterClient client, Path folder, BackupPlan plan, Duration roundTime) {
+    public static boolean run(
+            BackupContext context, MusterClient client, Path folder, BackupPlan plan, Duration roundTime) {
         try (RegularBackupRegistration registration =
                 RegularBackupRegistration.announce(client, folder, plan.every())) {
-            return new RegularBackups(
-                            context,
-                            client,
-                            folder,
-                            plan,
-                            roundTime,
-                            new BackupRound(context, client, folder, plan),
-                            registration)
-                    .run();
+            return new RegularBackups(context, client, folder, plan, roundTime, registration).run();
         }
     }
 
-    private ExitCode run() {
+    /** Says that a folder has this number of backups of other clusters or epochs. */
+    public static String foreignText(long count) {
+        return count == 1
+                ? "1 backup of another cluster or epoch is there, too"
+                : count + " backups of another cluster or epoch are there, too";
+    }
+
+    private boolean run() {
         try {
             boolean isStopped = false;
             while (!isStopped) {
@@ -88,14 +84,7 @@ final class RegularBackups {
         } finally {
             endRound();
         }
-        if (registration.replaced().isDone()) {
-            throw new CliException(
-                    ExitCode.REFUSED,
-                    folder
-                            + ": another 'muster backup run' on this host uses the same folder, and has replaced this one"
-                            + " (expected: one for each folder)");
-        }
-        return ExitCode.OK;
+        return !registration.replaced().isDone();
     }
 
     /** Runs a round and waits until the next one is due. Returns whether to stop. */
@@ -104,7 +93,7 @@ final class RegularBackups {
         if (!awaitStopOr(result, roundTime)) {
             String problem = "the backup still runs after " + Durations.human(roundTime)
                     + "; check whether the disk of this folder hangs";
-            context.output().talk(now() + " " + problem);
+            context.log(now() + " " + problem);
             registration.report(new Result(last.newest(), last.foreign(), problem));
             awaitStopOr(result, StopSignal.UNLIMITED);
         }
@@ -116,8 +105,7 @@ final class RegularBackups {
         if (last.problem().isEmpty()) {
             return awaitNext();
         }
-        context.output()
-                .talk(now() + " failed, next attempt in " + Durations.rough(plan.retry()) + ": " + last.problem());
+        context.log(now() + " failed, next attempt in " + Durations.rough(plan.retry()) + ": " + last.problem());
         return awaitStopOr(new CompletableFuture<>(), plan.retry());
     }
 

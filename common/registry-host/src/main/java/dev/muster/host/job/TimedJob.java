@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.host.job;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/** Runs a command with a time limit, which also holds if this process is killed or paused. Stateless. */
+public final class TimedJob {
+    private TimedJob() {}
+
+    /**
+     * Returns the exit code, or empty if the command was killed, with everything that it has started. After an end in time only the
+     * rest of its process group is killed, so that a process in a new session can go on.
+     */
+    public static OptionalInt run(List<String> command, Duration limit) {
+        Mark mark = Mark.random(new SecureRandom());
+        Guard guard = new Guard(mark, limit);
+        try {
+            List<String> words = Stream.concat(guard.prefix(mark, "").stream(), command.stream())
+                    .toList();
+            Process first = Helpers.start(new ProcessBuilder(Helpers.inNewSession(words)).inheritIO());
+            boolean ended = Helpers.ends(first, limit) && !guard.hasKilled();
+            Members members = new Members(ProcessTable.ofThisHost(), mark, 0);
+            if (!ended) {
+                members.add(first.pid());
+                guard.killNow();
+            }
+            members.find().stream()
+                    .filter(member -> !ended || member.group() == first.pid())
+                    .forEach(member -> ProcessHandle.of(member.id()).ifPresent(ProcessHandle::destroyForcibly));
+            return ended ? OptionalInt.of(first.exitValue()) : OptionalInt.empty();
+        } finally {
+            guard.dismiss();
+        }
+    }
+}
