@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.daemon;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import dev.muster.v1.Error;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Runs the tasks of a daemon on its one thread. The first exception ends the daemon: with a defect it would stay registered, and
+ * keep checks or a lock without doing their work. Thread-safe.
+ */
+public final class DaemonLoop implements AutoCloseable {
+    /** If nobody reads the log, further lines are dropped. */
+    private static final int MAX_WAITING_LINES = 16_384;
+
+    private final ScheduledExecutorService thread;
+    private final Consumer<String> log;
+    private final ExecutorService blocking =
+            Executors.newCachedThreadPool(new DefaultThreadFactory("muster-call", true));
+    private final ExecutorService logger = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(MAX_WAITING_LINES),
+            new DefaultThreadFactory("muster-log", true),
+            new ThreadPoolExecutor.DiscardPolicy());
+    private final CompletableFuture<Void> failure = new CompletableFuture<>();
+
+    public DaemonLoop(ScheduledExecutorService thread, Consumer<String> log) {
+        this.thread = thread;
+        this.log = log;
+    }
+
+    public void execute(Runnable task) {
+        thread.execute(() -> guard(task));
+    }
+
+    /** Repeats the task until it is cancelled, or the thread is shut down. */
+    public Future<?> repeat(Runnable task, long pauseMillis) {
+        return thread.scheduleWithFixedDelay(() -> guard(task), 0, pauseMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs a task that is on the thread already. */
+    public void guard(Runnable task) {
+        try {
+            if (!failure.isDone()) {
+                task.run();
+            }
+        } catch (RuntimeException | Error e) {
+            failure.completeExceptionally(e);
+        }
+    }
+
+    /** Returns the threads for calls that block. The daemon bounds their number. */
+    public Executor blocking() {
+        return blocking;
+    }
+
+    /** Writes a line for the operator, without waiting for its reader. */
+    public void log(String line) {
+        logger.execute(() -> log.accept(line));
+    }
+
+    /** Returns a future that fails when the daemon cannot go on. It never succeeds. */
+    public CompletableFuture<Void> failure() {
+        return failure.copy();
+    }
+
+    /** Waits a second for the last lines. The owner shuts the thread down before. */
+    @Override
+    public void close() {
+        blocking.shutdownNow();
+        logger.shutdown();
+        var unused = Uninterruptibles.awaitTerminationUninterruptibly(logger, Duration.ofSeconds(1));
+    }
+}
