@@ -7,13 +7,12 @@ import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.Retry;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -36,15 +35,6 @@ final class HedgedCall<R> {
 
     /** A node counts as unreachable when a call has timed out, so no call gets less time. */
     private static final Duration MIN_CALL_TIMEOUT = Duration.ofSeconds(1);
-
-    /** After these failures another attempt can succeed. */
-    private static final Set<Reason> TRANSIENT_REASONS = EnumSet.of(
-            Reason.UNAVAILABLE,
-            Reason.UNKNOWN_OUTCOME,
-            Reason.NOT_LEADER,
-            Reason.STALE_TERM,
-            Reason.WRONG_CLUSTER,
-            Reason.INTERNAL);
 
     private final EventLoop loop;
     private final NodePool nodePool;
@@ -158,7 +148,7 @@ final class HedgedCall<R> {
         if (result.isDone()) {
             return;
         }
-        if (failure instanceof MusterException refusal && TRANSIENT_REASONS.contains(refusal.reason())) {
+        if (failure instanceof MusterException refusal && Retry.HEDGED_CALL.follows(refusal.reason())) {
             // Another cluster that answers explains more than the nodes that do not.
             if (refusal.reason() == Reason.WRONG_CLUSTER || !metOtherCluster) {
                 metOtherCluster = refusal.reason() == Reason.WRONG_CLUSTER;

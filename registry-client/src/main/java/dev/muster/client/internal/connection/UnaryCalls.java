@@ -8,6 +8,7 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.client.internal.mapping.Retry;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Reason;
 import dev.muster.v1.StatusRequest;
@@ -461,11 +462,11 @@ public final class UnaryCalls {
             if (reason == Reason.REASON_TOO_OLD) {
                 return read && ++tooOldAnswers < nodePool.addresses().size();
             }
-            return read ? ErrorMapper.isRetryableRead(reason) : ErrorMapper.isTransient(reason);
+            return read ? Retry.READ.follows(reason) : Retry.ANY_CALL.follows(reason);
         }
 
         private boolean isNodeSpecific(CallFailure failure) {
-            return ErrorMapper.isTransient(failure.error().getReason())
+            return Retry.ANY_CALL.follows(failure.error().getReason())
                     || failure.error().getReason() == Reason.REASON_TOO_OLD;
         }
 

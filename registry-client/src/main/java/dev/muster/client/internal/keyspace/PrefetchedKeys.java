@@ -10,16 +10,15 @@ import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.Retry;
 import dev.muster.client.internal.session.ClientSession;
 import dev.muster.client.internal.session.PendingWrite;
 import dev.muster.client.internal.session.SessionListener;
 import dev.muster.v1.Result;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -45,10 +44,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Fetching and closing are confined to the event loop; everything else is thread-safe.
  */
 public final class PrefetchedKeys implements Keyspace, SessionListener {
-    /** After these failures the same request may succeed a little later, in the next session. */
-    private static final Set<Reason> TRANSIENT_REASONS = EnumSet.of(
-            Reason.UNAVAILABLE, Reason.UNKNOWN_OUTCOME, Reason.SESSION_UNKNOWN, Reason.NOT_LEADER, Reason.STALE_TERM);
-
     private final String name;
     private final EventLoop loop;
     private final BlockingCalls blocking;
@@ -254,7 +249,7 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
             sizing.halve();
             request();
         } else {
-            signal(TRANSIENT_REASONS.contains(refusal.reason()) ? null : refusal);
+            signal(Retry.KEY_SET.follows(refusal.reason()) ? null : refusal);
         }
     }
 

@@ -99,36 +99,6 @@ public final class ErrorMapper {
         return new CallFailure(error(reason(status.getCode()), detail(status)), false, delivered);
     }
 
-    /** Returns whether a write of a session must be sent again with the same sequence after this refusal. */
-    public static boolean requiresResend(Reason reason) {
-        return switch (reason) {
-            case REASON_NOT_LEADER,
-                    REASON_UNAVAILABLE,
-                    REASON_STALE_TERM,
-                    REASON_UNKNOWN_OUTCOME,
-                    REASON_STALE_GENERATION,
-                    REASON_OUT_OF_SEQUENCE -> true;
-            case REASON_UNSPECIFIED,
-                    REASON_INVALID,
-                    REASON_NOT_FOUND,
-                    REASON_FENCED,
-                    REASON_SESSION_UNKNOWN,
-                    REASON_LEASE_UNKNOWN,
-                    REASON_CONFLICT,
-                    REASON_LIMIT,
-                    REASON_UNSUPPORTED,
-                    REASON_WRONG_CLUSTER,
-                    REASON_TOO_OLD,
-                    REASON_EXHAUSTED,
-                    REASON_CLOSED,
-                    REASON_NOT_RETAINED,
-                    REASON_PERMISSION_DENIED,
-                    REASON_UNAUTHENTICATED,
-                    REASON_INTERNAL,
-                    UNRECOGNIZED -> false;
-        };
-    }
-
     /**
      * Returns whether the refusal depends on the registry's state. It is then the recorded outcome of the write, and
      * its sequence is used up.
@@ -141,18 +111,6 @@ public final class ErrorMapper {
                 || reason == Reason.REASON_EXHAUSTED
                 || reason == Reason.REASON_CLOSED
                 || reason == Reason.REASON_PERMISSION_DENIED;
-    }
-
-    /** Returns whether the same call may succeed at another node or a little later. */
-    public static boolean isTransient(Reason reason) {
-        return reason == Reason.REASON_NOT_LEADER
-                || reason == Reason.REASON_UNAVAILABLE
-                || reason == Reason.REASON_STALE_TERM;
-    }
-
-    /** Returns whether the same read may succeed at another node or a little later. */
-    public static boolean isRetryableRead(Reason reason) {
-        return isTransient(reason) || reason == Reason.REASON_TOO_OLD || reason == Reason.REASON_UNKNOWN_OUTCOME;
     }
 
     private static Fate fate(Reason reason) {

@@ -6,6 +6,7 @@ import dev.muster.client.MusterException.Fate;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.mapping.Retry;
 import dev.muster.encoded.v1.EncodedLookupResult;
 import dev.muster.encoded.v1.EncodedReply;
 import dev.muster.v1.ClientFrame;
@@ -91,7 +92,7 @@ final class SessionReads {
         Error error = result.getError();
         if (!result.hasError()) {
             read.answer().complete(result.getLookup());
-        } else if (ErrorMapper.isRetryableRead(error.getReason())) {
+        } else if (Retry.READ.follows(error.getReason())) {
             fallback.accept(read);
         } else {
             read.answer().completeExceptionally(ErrorMapper.exception(error));

@@ -13,6 +13,7 @@ import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.client.internal.mapping.Retry;
 import dev.muster.client.internal.view.ServiceListCopy.FrameResult;
 import dev.muster.v1.Error;
 import dev.muster.v1.Header;
@@ -406,7 +407,7 @@ public final class WatchStream {
                 }
                 return;
             }
-            if (view == null || ErrorMapper.isTransient(error.getReason())) {
+            if (view == null || Retry.ANY_CALL.follows(error.getReason())) {
                 // The node cannot serve this view now, and probably not the others either. Another node resumes all of
                 // them.
                 fail(error);

@@ -12,10 +12,9 @@ import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.Retry;
 import dev.muster.client.internal.view.LiveView;
 import java.time.Duration;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -43,10 +42,6 @@ public final class WatchingAttempt implements Attempt {
 
     /** After a lost race the view shows the new holder within this time. */
     private static final Duration VIEW_DELAY = Duration.ofMillis(20);
-
-    /** After these failures a later try can succeed. */
-    private static final Set<Reason> TRANSIENT_REASONS =
-            EnumSet.of(Reason.CONFLICT, Reason.LEASE_UNKNOWN, Reason.UNAVAILABLE);
 
     private final AcquireParameters parameters;
     private final ServiceInstance holder;
@@ -205,7 +200,7 @@ public final class WatchingAttempt implements Attempt {
         trying = false;
         if (failure == null) {
             tryAgain(parameters.unanswered("the lock had ended when the answer arrived"));
-        } else if (!(failure instanceof MusterException refusal) || !TRANSIENT_REASONS.contains(refusal.reason())) {
+        } else if (!(failure instanceof MusterException refusal) || !Retry.WATCHED_LOCK.follows(refusal.reason())) {
             result.completeExceptionally(failure);
         } else if (refusal.reason() != Reason.CONFLICT) {
             tryAgain(parameters.unanswered(refusal.detail()));

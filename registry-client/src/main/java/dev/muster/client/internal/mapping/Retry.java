@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.mapping;
+
+import dev.muster.client.MusterException.Reason;
+
+/** The reasons after which each kind of call is tried again. The kinds differ in what a second execution would do. */
+public enum Retry {
+    /** Any call: it was certainly not executed. */
+    ANY_CALL,
+    /** A read changes nothing, and another node may have newer data. */
+    READ,
+    /** The session sends the write with the same sequence, so the registry executes it once. */
+    SESSION_WRITE,
+    /** A hedged call is idempotent, and checks the cluster of each node. */
+    HEDGED_CALL,
+    /** A key set that is lost only leaves a gap, so the next session asks for another one. */
+    KEY_SET,
+    /** A contender for a lock of nodes without the lock service. Its calls are hedged. */
+    WATCHED_LOCK;
+
+    public boolean follows(dev.muster.v1.Reason reason) {
+        return follows(ErrorMapper.reason(reason));
+    }
+
+    public boolean follows(Reason reason) {
+        return switch (reason) {
+            case UNAVAILABLE, NOT_LEADER, STALE_TERM -> true;
+            case UNKNOWN_OUTCOME -> this != ANY_CALL && this != WATCHED_LOCK;
+            case TOO_OLD -> this == READ;
+            case STALE_GENERATION, OUT_OF_SEQUENCE -> this == SESSION_WRITE;
+            case WRONG_CLUSTER, INTERNAL -> this == HEDGED_CALL;
+            case SESSION_UNKNOWN -> this == KEY_SET;
+            case CONFLICT, LEASE_UNKNOWN -> this == WATCHED_LOCK;
+            default -> false;
+        };
+    }
+}
