@@ -552,9 +552,10 @@
       <modules>
         <module>integrations/tests/bridge-grpc-client</module>
         <module>integrations/tests/bridge-micronaut-client</module>
-        <module>integrations/tests/bridge-spring-2-clients</module>
-        <module>integrations/tests/bridge-spring-clients</module>
-        <module>integrations/tests/bridge-spring-4-clients</module>
+        <module>integrations/tests/bridge-spring</module>
+        <module>integrations/tests/bridge-spring/2</module>
+        <module>integrations/tests/bridge-spring/3</module>
+        <module>integrations/tests/bridge-spring/4</module>
         <module>integrations/tests/bridge-orbitz-client</module>
         <module>benchmarks/eureka</module>
         <module>examples</module>

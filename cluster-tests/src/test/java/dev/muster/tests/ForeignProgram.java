@@ -24,7 +24,7 @@ final class ForeignProgram implements AutoCloseable {
     /** Includes the start of the program: Spring Boot, or the compiler of Go. */
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
 
-    private static final Path SPRING = Path.of("..", "integrations", "tests", "bridge-spring-clients");
+    private static final Path SPRING = Path.of("..", "integrations", "tests", "bridge-spring", "3");
 
     private final Process process;
     private final Path log;
@@ -58,7 +58,7 @@ final class ForeignProgram implements AutoCloseable {
     /** Starts the application at this port; 0 means any. */
     static ForeignProgram startSpring(int version, Path folder, String name, int port, List<String> arguments) {
         try {
-            Path module = version == 3 ? SPRING : SPRING.resolveSibling("bridge-spring-" + version + "-clients");
+            Path module = SPRING.resolveSibling(Integer.toString(version));
             String classPath = SPRING.resolve("target/classes").toAbsolutePath().normalize()
                     + File.pathSeparator
                     + Files.readString(module.resolve("target/run.classpath"));

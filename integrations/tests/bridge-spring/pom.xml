@@ -9,16 +9,15 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>bridge-spring-2-clients</artifactId>
-  <name>Muster :: bridges, application with Spring Boot 2</name>
+  <artifactId>bridge-spring</artifactId>
+  <packaging>pom</packaging>
+  <name>Muster :: bridges, application with Spring Boot</name>
   <description>An application with the clients of other registries, for the tests of the bridges. Contains nothing of Muster.</description>
 
   <properties>
-    <!-- The last versions of this line. Such applications cannot use the starters, so they depend on the bridges. -->
-    <spring-boot.version>2.7.18</spring-boot.version>
-    <spring-cloud.version>2021.0.9</spring-cloud.version>
-    <slf4j.version>1.7.36</slf4j.version>
-    <logback.version>1.2.12</logback.version>
+    <!-- The oldest supported versions. -->
+    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-cloud.version>2025.0.0</spring-cloud.version>
     <!-- The versions are those of Spring. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
