@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
+import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 
@@ -30,5 +31,10 @@ public final class Locks {
 
     public static boolean isLock(InstanceName key) {
         return key.service().namespace().equals(NAMESPACE) && key.id().equals(HOLDER);
+    }
+
+    /** Whether clients use the service as a lock. Only a list of their namespace has locks. */
+    public static boolean isLock(ServiceEntry service) {
+        return service.namespace().equals(NAMESPACE) && service.size() == 1 && service.instance(HOLDER) != null;
     }
 }

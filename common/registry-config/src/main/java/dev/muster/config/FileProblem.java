@@ -2,6 +2,7 @@
 package dev.muster.config;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -43,5 +44,19 @@ public final class FileProblem {
         String message =
                 problem instanceof FileSystemException fileProblem ? fileProblem.getReason() : problem.getMessage();
         return message == null ? problem.toString() : message;
+    }
+
+    /** Work with files. */
+    public interface Operation<T> {
+        T run() throws IOException;
+    }
+
+    /** Runs the operation. Its failure becomes an {@link UncheckedIOException} with the {@link #text}. */
+    public static <T> T unchecked(Operation<T> operation) {
+        try {
+            return operation.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(text(e), e);
+        }
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -94,7 +95,7 @@ public final class DurableFile {
 
     /** Deletes the folder and its content if it exists. */
     public static void deleteFolder(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+        if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
         try (var entries = Files.walk(folder)) {

@@ -30,9 +30,10 @@ public final class ProcFiles {
      * A process that has not ended.
      *
      * @param started the clock ticks from the boot to its start
-     * @param stopped whether a signal has stopped it
+     * @param paused whether a signal has stopped it
      */
-    public record Stat(long id, long parent, long group, long session, long started, boolean stopped, String name) {}
+    public record HostProcess(
+            long id, long parent, long group, long session, long started, boolean paused, String name) {}
 
     /** {@code proc} is the mount point, usually {@code /proc}. */
     public ProcFiles(Path proc) {
@@ -51,7 +52,7 @@ public final class ProcFiles {
     }
 
     /** Empty if the process has ended, also if it is a zombie without threads. */
-    public Optional<Stat> find(long id) {
+    public Optional<HostProcess> find(long id) {
         String stat = read(id, "stat");
         int endOfName = stat.lastIndexOf(") ");
         if (endOfName < 0) {
@@ -62,7 +63,7 @@ public final class ProcFiles {
         if ("ZX".contains(fields[STATE]) && Long.parseLong(fields[THREADS]) <= 1) {
             return Optional.empty();
         }
-        return Optional.of(new Stat(
+        return Optional.of(new HostProcess(
                 id,
                 Long.parseLong(fields[PARENT]),
                 Long.parseLong(fields[GROUP]),

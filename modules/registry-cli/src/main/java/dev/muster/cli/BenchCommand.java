@@ -12,7 +12,7 @@ import dev.muster.client.Change;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +98,7 @@ final class BenchCommand implements Callable<Integer> {
             throw new CliException(ExitCode.INVALID, "--in-flight: " + inFlight + " (expected: 1 to 4096)");
         }
         if (time.compareTo(SHORTEST) < 0 || time.compareTo(LONGEST) > 0) {
-            throw new CliException(ExitCode.INVALID, "--time: " + Durations.human(time) + " (expected: 10ms to 1h)");
+            throw new CliException(ExitCode.INVALID, "--time: " + DurationText.human(time) + " (expected: 10ms to 1h)");
         }
         return context.withClient(this::measure).number();
     }
@@ -109,7 +109,7 @@ final class BenchCommand implements Callable<Integer> {
         AtomicLong numbers = new AtomicLong();
         registerAll(client);
         for (Work work : only == null ? List.of(Work.values()) : List.of(only)) {
-            output.talk(work + ", " + inFlight + " in flight, for " + Durations.human(time));
+            output.talk(work + ", " + inFlight + " in flight, for " + DurationText.human(time));
             lines.add(new Line(
                     work.toString(),
                     inFlight,

@@ -8,7 +8,7 @@ import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import dev.muster.host.Deadline;
 import dev.muster.host.job.HostJob;
 import dev.muster.host.job.Starter;
@@ -86,10 +86,10 @@ final class LockCommand implements Callable<Integer> {
     public Integer call() {
         if (atLeast.compareTo(LONGEST_KEEPING) > 0) {
             throw new CliException(
-                    ExitCode.INVALID, "--at-least: " + Durations.human(atLeast) + " (expected: at most 1h)");
+                    ExitCode.INVALID, "--at-least: " + DurationText.human(atLeast) + " (expected: at most 1h)");
         }
         if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(LONGEST_KEEPING) > 0) {
-            throw new CliException(ExitCode.INVALID, "--ttl: " + Durations.human(ttl) + " (expected: 1s to 1h)");
+            throw new CliException(ExitCode.INVALID, "--ttl: " + DurationText.human(ttl) + " (expected: 1s to 1h)");
         }
         Starter starter = Starter.of(context.environment(), command, Math.min(typedWords, command.size()));
         LocksCommand.warnAboutNamespace(context);

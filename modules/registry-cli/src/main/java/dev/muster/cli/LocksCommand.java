@@ -9,7 +9,7 @@ import dev.muster.cli.output.Output;
 import dev.muster.client.LockAdmin;
 import dev.muster.client.LockStatus;
 import dev.muster.client.MusterException;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -75,7 +75,7 @@ final class LocksCommand {
         Duration delay = context.callWithClient(client -> revoke(client.lockAdmin(), name, now));
         String next = delay.isZero()
                 ? "it can be acquired now"
-                : "it can be acquired when its holder has stopped, in " + Durations.human(delay) + " at the latest";
+                : "it can be acquired when its holder has stopped, in " + DurationText.human(delay) + " at the latest";
         context.output()
                 .result(
                         "revoked the lock " + name + ": " + next,

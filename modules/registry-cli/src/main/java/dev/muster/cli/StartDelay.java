@@ -2,7 +2,7 @@
 package dev.muster.cli;
 
 import dev.muster.cli.context.GlobalOptions;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -16,7 +16,7 @@ final class StartDelay {
     private static final String TIMEOUT = "MUSTER_TIMEOUT";
 
     private static final int FACTOR = 16;
-    private static final Duration SHORTEST = Durations.parse(GlobalOptions.DEFAULT_TIMEOUT);
+    private static final Duration SHORTEST = DurationText.require(GlobalOptions.DEFAULT_TIMEOUT);
     private static final Duration LONGEST = Duration.ofSeconds(20);
 
     private StartDelay() {}

@@ -8,6 +8,7 @@ import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.config.HostPort;
+import dev.muster.host.HostName;
 import dev.muster.tls.TlsFiles;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -38,7 +39,7 @@ final class XdsCommand {
             })
     int bootstrap() {
         CommandSettings settings = context.settings();
-        String client = hostName();
+        String client = HostName.orElse("client");
         JsonObject locality = new JsonObject();
         List.of("region", "zone", "sub_zone").forEach(part -> locality.addProperty(part, ""));
         JsonObject node = new JsonObject();
@@ -114,14 +115,6 @@ final class XdsCommand {
         } catch (UnknownHostException e) {
             throw new CliException(
                     ExitCode.INVALID, host + ": the name has no address (expected: the name or address of a node)", e);
-        }
-    }
-
-    private static String hostName() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "client";
         }
     }
 

@@ -3,6 +3,7 @@ package dev.muster.keeper;
 
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceView;
+import dev.muster.host.DaemonThreads;
 import dev.muster.keeper.control.ControlSocket;
 import dev.muster.keeper.incident.ArchiveBounds;
 import dev.muster.keeper.incident.Incident;
@@ -13,7 +14,6 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.memory.Replacement.EventType;
 import dev.muster.keeper.probe.Prober;
-import dev.muster.keeper.process.DaemonThreads;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.Signals;

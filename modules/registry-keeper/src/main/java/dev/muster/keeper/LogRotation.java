@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
-import dev.muster.keeper.process.DaemonThreads;
+import dev.muster.host.DaemonThreads;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

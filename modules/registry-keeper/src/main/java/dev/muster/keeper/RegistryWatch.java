@@ -5,7 +5,7 @@ import dev.muster.client.ClusterAdmin;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
-import dev.muster.keeper.process.DaemonThreads;
+import dev.muster.host.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,12 +2,12 @@
 package dev.muster.server.history;
 
 import dev.muster.core.event.EventRecord;
+import dev.muster.files.DurableFile;
 import dev.muster.v1.Event;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +54,7 @@ final class EventFiles {
         Files.createDirectories(folder);
         for (Path other : list(root)) {
             if (!other.equals(folder)) {
-                deleteRecursively(other);
+                DurableFile.deleteFolder(other);
             }
         }
         EventFiles files = new EventFiles(folder, epoch.fingerprint(), retention, report);
@@ -195,7 +195,7 @@ final class EventFiles {
     private void load(Path file) throws IOException {
         Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
         if (!name.matches()) {
-            deleteRecursively(file);
+            DurableFile.deleteFolder(file);
             return;
         }
         try {
@@ -208,7 +208,7 @@ final class EventFiles {
             }
         } catch (DamagedSegmentException damage) {
             report.accept(damage.getMessage() + "; the file is deleted and its events are fetched from another node");
-            deleteRecursively(file);
+            DurableFile.deleteFolder(file);
         }
     }
 
@@ -259,14 +259,6 @@ final class EventFiles {
     private static List<Path> list(Path folder) throws IOException {
         try (var entries = Files.list(folder)) {
             return entries.toList();
-        }
-    }
-
-    private static void deleteRecursively(Path path) throws IOException {
-        try (var entries = Files.walk(path)) {
-            for (Path entry : entries.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(entry);
-            }
         }
     }
 }

@@ -99,18 +99,12 @@ final class PrometheusTargets {
                     namespace.isEmpty() ? view.state().catalog().services() : view.services(namespace);
             Iterable<String> targets = Texts.each(
                     services,
-                    service -> view.includes(service.name()) && !(namespace.isEmpty() && isLock(service))
+                    service -> view.includes(service.name()) && !(namespace.isEmpty() && Locks.isLock(service))
                             ? Lists.transform(service.instances(), instance -> targets(instance.toInstance(), endpoint))
                             : List.of(""));
             long heldBytes = namespace.isEmpty() ? 0 : (long) Body.REFERENCE_BYTES * admitted.getTotal();
             exchange.respond(Response.json(Body.streamed(Texts.list("[", targets, ",", "]\n"), heldBytes)));
         });
-    }
-
-    private static boolean isLock(ServiceEntry service) {
-        return service.namespace().equals(Locks.NAMESPACE)
-                && service.size() == 1
-                && service.instance(Locks.HOLDER) != null;
     }
 
     private static String targets(Instance instance, String endpoint) {

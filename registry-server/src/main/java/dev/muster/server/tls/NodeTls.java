@@ -56,8 +56,8 @@ public final class NodeTls {
         this.mode = mode;
         this.engine = engine;
         this.credentials = credentials;
-        this.outgoing = credentials.filter(newest -> mode.connectsWithTls()).map(NewestSslContext::forClient);
-        this.http = credentials.map(newest -> NewestSslContext.forHttp(newest, engine));
+        this.outgoing = credentials.filter(newest -> mode.connectsWithTls()).map(NodeSslContext::forClient);
+        this.http = credentials.map(newest -> NodeSslContext.forHttp(newest, engine));
     }
 
     /**
@@ -122,7 +122,7 @@ public final class NodeTls {
     private ServerCredentials clientPort(ClientAuth certificates) {
         return credentials
                 .map(newest -> InternalNettyServerCredentials.create(new TlsOrPlaintext(
-                        NewestSslContext.forServer(newest, certificates, engine),
+                        NodeSslContext.forServer(newest, certificates, engine),
                         mode.acceptsPlaintext()
                                 ? InternalProtocolNegotiators.serverPlaintext()
                                 : new PlaintextRefusal())))

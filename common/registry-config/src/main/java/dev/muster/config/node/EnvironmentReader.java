@@ -41,7 +41,7 @@ final class EnvironmentReader {
 
     private EnvironmentReader() {}
 
-    static List<Setting> read(Map<String, String> environment, Problems problems, List<String> warnings) {
+    static List<Setting> read(Map<String, String> environment, SettingProblems problems, List<String> warnings) {
         Map<String, SettingKey<?>> known = new TreeMap<>();
         Stream.concat(SettingKeys.ALL.stream(), Stream.of(SettingKeys.CONFIG))
                 .forEach(key -> known.put(key.variable(), key));
@@ -57,7 +57,8 @@ final class EnvironmentReader {
         return settings;
     }
 
-    private static void reportUnknown(String variable, String nearest, Problems problems, List<String> warnings) {
+    private static void reportUnknown(
+            String variable, String nearest, SettingProblems problems, List<String> warnings) {
         if (Spelling.distance(variable, nearest) <= MAX_MISSPELLING) {
             problems.add(variable + ": unknown (did you mean " + nearest + "?)", "environment");
         } else {

@@ -18,17 +18,17 @@ final class FlagReader {
             .toList();
 
     private final List<String> arguments;
-    private final Problems problems;
+    private final SettingProblems problems;
     private final List<Setting> settings = new ArrayList<>();
     private final Set<String> seen = new HashSet<>();
     private int next;
 
-    private FlagReader(List<String> arguments, Problems problems) {
+    private FlagReader(List<String> arguments, SettingProblems problems) {
         this.arguments = arguments;
         this.problems = problems;
     }
 
-    static List<Setting> read(List<String> arguments, Problems problems) {
+    static List<Setting> read(List<String> arguments, SettingProblems problems) {
         FlagReader reader = new FlagReader(arguments, problems);
         while (reader.next < arguments.size()) {
             reader.readNext();

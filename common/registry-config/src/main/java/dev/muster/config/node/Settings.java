@@ -28,7 +28,7 @@ public final class Settings {
 
     private final Map<String, Setting> settings = new HashMap<>();
     private final Set<String> invalid = new HashSet<>();
-    private final Problems problems = new Problems();
+    private final SettingProblems problems = new SettingProblems();
     private final List<String> warnings = new ArrayList<>();
 
     Settings() {}
@@ -56,7 +56,7 @@ public final class Settings {
      * node, which may be of another release, reports unknown keys itself.
      */
     public static Settings ofNodeWith(Path file, Map<String, String> environment) throws UnreadableFileException {
-        Problems ignored = new Problems();
+        SettingProblems ignored = new SettingProblems();
         List<Setting> inFile = YamlReader.read(file, TextFile.read(file), ignored);
         Settings settings = new Settings();
         settings.addMissing(EnvironmentReader.read(environment, ignored, new ArrayList<>()));

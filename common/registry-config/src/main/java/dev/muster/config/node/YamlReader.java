@@ -26,17 +26,17 @@ final class YamlReader {
             SettingKeys.ALL.stream().map(SettingKey::name).toList();
 
     private final String file;
-    private final Problems problems;
+    private final SettingProblems problems;
     private final Set<String> blocks = new HashSet<>();
     private final Map<String, Setting> settings = new LinkedHashMap<>();
 
-    private YamlReader(String file, Problems problems) {
+    private YamlReader(String file, SettingProblems problems) {
         this.file = file;
         this.problems = problems;
     }
 
     /** Returns the settings in the text of this file. */
-    static List<Setting> read(Path path, String text, Problems problems) throws UnreadableFileException {
+    static List<Setting> read(Path path, String text, SettingProblems problems) throws UnreadableFileException {
         YamlReader reader = new YamlReader(String.valueOf(path.getFileName()), problems);
         Yaml.read(text).ifPresent(reader::root);
         return List.copyOf(reader.settings.values());

@@ -74,7 +74,7 @@ final class ConfigFuzzTest implements FuzzTarget {
                 Parser.ofBytes(
                                 "settings",
                                 bytes -> !YamlReader.read(
-                                                Path.of("muster.yaml"), TextFile.decode(bytes), new Problems())
+                                                Path.of("muster.yaml"), TextFile.decode(bytes), new SettingProblems())
                                         .isEmpty())
                         .upTo(Parser.YAML_BYTES)
                         .refusingWith(UnreadableFileException.class)

@@ -2,6 +2,7 @@
 package dev.muster.host.job;
 
 import dev.muster.host.ProcFiles;
+import dev.muster.host.ProcFiles.HostProcess;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -22,9 +23,7 @@ final class LinuxProcesses implements ProcessTable {
 
     @Override
     public Optional<HostProcess> find(long id) {
-        return proc.find(id)
-                .map(stat ->
-                        new HostProcess(id, stat.parent(), stat.group(), stat.started(), stat.stopped(), stat.name()));
+        return proc.find(id);
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.host.job;
 
+import dev.muster.host.ProcFiles.HostProcess;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,7 @@ final class PortableProcesses implements ProcessTable {
             return new HostProcess(
                     id,
                     process.parent().map(ProcessHandle::pid).orElse(0L),
+                    0,
                     0,
                     info.startInstant().map(Instant::toEpochMilli).orElse(0L),
                     false,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.host.job;
 
+import dev.muster.host.ProcFiles.HostProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.host.job;
 
+import static com.google.common.collect.Comparators.min;
+
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -134,9 +136,5 @@ public final class Supervisor {
 
     private Duration since(long time) {
         return Duration.ofNanos(nanoTime.getAsLong() - time);
-    }
-
-    private static Duration min(Duration one, Duration other) {
-        return one.compareTo(other) <= 0 ? one : other;
     }
 }

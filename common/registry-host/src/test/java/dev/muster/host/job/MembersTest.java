@@ -3,6 +3,7 @@ package dev.muster.host.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.host.ProcFiles.HostProcess;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -101,13 +102,13 @@ final class MembersTest {
         private long clock;
 
         void start(long id, long parent) {
-            processes.put(id, new HostProcess(id, parent, id, clock++, false, "work"));
+            processes.put(id, new HostProcess(id, parent, id, 0, clock++, false, "work"));
         }
 
         void end(long id) {
             processes.remove(id);
             processes.replaceAll((child, process) -> process.parent() == id
-                    ? new HostProcess(child, INIT, child, process.started(), false, "work")
+                    ? new HostProcess(child, INIT, child, 0, process.started(), false, "work")
                     : process);
         }
 

@@ -3,6 +3,7 @@ package dev.muster.host.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.host.ProcFiles.HostProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ final class ProcessTableTest {
         Files.createDirectory(proc.resolve("sys"));
 
         assertThat(new LinuxProcesses(proc).ids()).containsExactly(7L);
-        assertThat(new LinuxProcesses(proc).find(7)).contains(new HostProcess(7, 3, 4, 990, true, "a) Z 1 (b"));
+        assertThat(new LinuxProcesses(proc).find(7)).contains(new HostProcess(7, 3, 4, 5, 990, true, "a) Z 1 (b"));
     }
 
     @Test

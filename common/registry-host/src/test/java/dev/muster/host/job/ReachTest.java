@@ -3,6 +3,7 @@ package dev.muster.host.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.host.ProcFiles.HostProcess;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -10,9 +11,9 @@ import org.junit.jupiter.api.Test;
 final class ReachTest {
     private static final long CALLER = 5;
     private static final List<HostProcess> MEMBERS = List.of(
-            new HostProcess(10, 9, CALLER, 0, false, "sh"),
-            new HostProcess(11, 10, CALLER, 0, false, "tee"),
-            new HostProcess(12, 10, 12, 0, false, "timeout"));
+            new HostProcess(10, 9, CALLER, 0, 0, false, "sh"),
+            new HostProcess(11, 10, CALLER, 0, 0, false, "tee"),
+            new HostProcess(12, 10, 12, 0, 0, false, "timeout"));
 
     @Test
     void requestToStopReachesEachProcessOnce() {

@@ -23,8 +23,6 @@ import dev.muster.sync.backup.BackupFolderWriter.Lag;
 import dev.muster.sync.backup.BackupPlan;
 import dev.muster.sync.backup.RegularBackups;
 import dev.muster.tls.TlsFiles;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -227,7 +225,7 @@ public final class BackupCommand {
                             paramLabel = "FOLDER",
                             description = "The data folder of the node. It must be empty or absent.")
                     Path data) {
-        BackupSummary restored = wrapIoErrors(() -> Restore.into(data, file));
+        BackupSummary restored = FileProblem.unchecked(() -> Restore.into(data, file));
         show(
                 context.output(),
                 "put into " + data + ": " + BackupView.sentence(file.toString(), restored),
@@ -244,7 +242,7 @@ public final class BackupCommand {
 
     /** Saves a backup of the registry to a file and prints the progress. */
     public static BackupSummary save(Context context, MusterClient client, Path file, Consistency consistency) {
-        return wrapIoErrors(() -> {
+        return FileProblem.unchecked(() -> {
             try (BackupDraft draft = BackupFile.create(file)) {
                 client.backups().save(consistency, new ProgressOutputStream(draft.out(), context));
                 return draft.commit();
@@ -258,19 +256,8 @@ public final class BackupCommand {
     }
 
     private static BackupSummary read(Path file) {
-        return wrapIoErrors(() -> Files.isDirectory(file) ? BackupFolder.verify(file) : BackupFile.verify(file));
-    }
-
-    private interface FileOperation {
-        BackupSummary run() throws IOException;
-    }
-
-    private static BackupSummary wrapIoErrors(FileOperation operation) {
-        try {
-            return operation.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException(FileProblem.text(e), e);
-        }
+        return FileProblem.unchecked(
+                () -> Files.isDirectory(file) ? BackupFolder.verify(file) : BackupFile.verify(file));
     }
 
     private static void show(Output output, String sentence, Path file, BackupSummary backup) {

@@ -12,8 +12,6 @@ import dev.muster.client.Principal;
 import dev.muster.config.FileProblem;
 import dev.muster.tls.CertificateNames;
 import dev.muster.tls.PemFile;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -82,11 +80,8 @@ final class BackupCredentials {
     }
 
     private static String commonName(Path certificate) {
-        try {
-            return CertificateNames.common(PemFile.readCertificates(certificate).get(0));
-        } catch (IOException e) {
-            throw new UncheckedIOException(FileProblem.text(e), e);
-        }
+        return FileProblem.unchecked(() ->
+                CertificateNames.common(PemFile.readCertificates(certificate).get(0)));
     }
 
     private static void checkRoles(List<String> actual, List<String> expected) {

@@ -16,7 +16,7 @@ import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
 import dev.muster.client.ServiceInstance;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import dev.muster.config.system.BackupNames;
 import dev.muster.config.system.SystemNames;
 import dev.muster.sync.backup.BackupPlan;
@@ -122,7 +122,7 @@ public final class RegisteredBackups {
         }
         String reported = instance.metadata().getOrDefault(BackupNames.PROBLEM, "");
         return reported.isEmpty() && age.compareTo(BackupPlan.maxAge(interval)) > 0
-                ? "too old (expected: one every " + Durations.rough(interval) + ")"
+                ? "too old (expected: one every " + DurationText.rough(interval) + ")"
                 : reported;
     }
 

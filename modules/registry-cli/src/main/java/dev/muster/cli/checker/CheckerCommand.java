@@ -9,14 +9,13 @@ import dev.muster.client.MusterException;
 import dev.muster.config.FileProblem;
 import dev.muster.config.check.Checkers;
 import dev.muster.config.check.ServicePatterns;
+import dev.muster.host.HostName;
 import dev.muster.host.StopSignal;
 import dev.muster.sync.checker.CheckerOptions;
 import dev.muster.sync.checker.RunningChecker;
 import dev.muster.sync.probe.AllowList;
 import dev.muster.tls.PemFile;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -114,7 +113,7 @@ public final class CheckerCommand implements Callable<Integer> {
                     "--name: " + name
                             + " (expected: 1 to 63 of a-z, 0-9, '.', '_' and '-', with a letter or digit at both ends)");
         }
-        String host = host();
+        String host = HostName.orElse("localhost");
         String namespace = context.settings().namespaceOrDefault();
         return new CheckerOptions(
                 name == null ? randomName(host) : name,
@@ -145,13 +144,5 @@ public final class CheckerCommand implements Callable<Integer> {
         String label = host.toLowerCase(Locale.ROOT).replaceFirst("\\..*", "").replaceAll("[^a-z0-9]+", "-");
         String suffix = String.format("-%06x", ThreadLocalRandom.current().nextInt(SUFFIXES));
         return (label.substring(0, Math.min(label.length(), MAX_HOST_CHARS)) + suffix).replaceFirst("^-+", "");
-    }
-
-    private static String host() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "localhost";
-        }
     }
 }

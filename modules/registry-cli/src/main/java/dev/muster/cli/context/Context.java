@@ -10,8 +10,6 @@ import dev.muster.config.node.Endpoints;
 import dev.muster.files.OutputDraft;
 import dev.muster.host.Deadline;
 import dev.muster.host.StopSignal;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -66,13 +64,9 @@ public final class Context {
 
     /** Returns the output of a command that writes data to this target: standard error if it is standard output. */
     public Output outputBeside(Path target) {
-        try {
-            return OutputDraft.isStandardOutput(target)
-                    ? new Output(settings().format(), console.onStandardError())
-                    : output();
-        } catch (IOException e) {
-            throw new UncheckedIOException(FileProblem.text(e), e);
-        }
+        return FileProblem.unchecked(() -> OutputDraft.isStandardOutput(target)
+                ? new Output(settings().format(), console.onStandardError())
+                : output());
     }
 
     /** Returns the console, for output that does not depend on the format. */

@@ -9,7 +9,7 @@ import dev.muster.client.EventType;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.Key;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
@@ -31,7 +31,7 @@ public final class Converters {
 
     /** Registers all converters for a command and its subcommands. */
     public static void register(CommandLine commands) {
-        commands.registerConverter(Duration.class, converter(Durations::parse));
+        commands.registerConverter(Duration.class, converter(DurationText::require));
         commands.registerConverter(InstanceKey.class, converter(Converters::instanceKey));
         commands.registerConverter(Target.class, converter(Converters::target));
         commands.registerConverter(Endpoint.class, converter(Converters::endpoint));
@@ -111,7 +111,7 @@ public final class Converters {
             return Consistency.LOCAL;
         }
         if (text.startsWith(BOUNDED_PREFIX)) {
-            return Consistency.bounded(Durations.parse(text.substring(BOUNDED_PREFIX.length())));
+            return Consistency.bounded(DurationText.require(text.substring(BOUNDED_PREFIX.length())));
         }
         throw new IllegalArgumentException(
                 text + " (expected: linearizable, local or bounded=DURATION, for instance bounded=5s)");

@@ -2,7 +2,7 @@
 package dev.muster.cli.context;
 
 import dev.muster.cli.output.Format;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
 import dev.muster.config.node.Endpoints;
@@ -94,7 +94,7 @@ public final class GlobalOptions {
                 true,
                 resolve("namespace", namespace, environment, "", Function.identity()),
                 resolve("write-out", writeOut, environment, Format.TABLE.toString(), Format::parse),
-                resolve("timeout", timeout, environment, DEFAULT_TIMEOUT, Durations::parse),
+                resolve("timeout", timeout, environment, DEFAULT_TIMEOUT, DurationText::require),
                 token(environment, warnings),
                 tls(environment));
         settings.tls().flatMap(TlsFiles::key).flatMap(SecretFile::warning).ifPresent(warnings);

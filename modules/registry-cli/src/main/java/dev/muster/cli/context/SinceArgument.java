@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.context;
 
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import dev.muster.config.TimeText;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -20,7 +20,7 @@ public record SinceArgument(
     /** Parses {@code 10m}, or an ISO 8601 time such as {@code 2026-11-22T03:00:00Z} or {@code ...+01:00}. */
     public static SinceArgument parse(String text) {
         if (!text.isEmpty() && text.indexOf('T') < 0 && text.indexOf(':') < 0) {
-            return new SinceArgument(Durations.parse(text), null);
+            return new SinceArgument(DurationText.require(text), null);
         }
         try {
             Instant time = TimeText.parse(text);

@@ -2,6 +2,7 @@
 package dev.muster.cli.doctor;
 
 import dev.muster.config.FileProblem;
+import dev.muster.host.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,11 +23,7 @@ final class Examination {
     /** Runs all checks for at most this time. Returns the findings that matter most first. */
     static List<Finding> run(List<DoctorCheck.Named> checks, Duration limit) {
         // A check can wait for a disk that never answers. Its thread must not keep the program running.
-        ExecutorService threads = Executors.newCachedThreadPool(task -> {
-            Thread thread = new Thread(task, "muster-doctor");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("muster-doctor"));
         try {
             List<Callable<List<Finding>>> tasks = checks.stream()
                     .<Callable<List<Finding>>>map(each -> each.check()::run)

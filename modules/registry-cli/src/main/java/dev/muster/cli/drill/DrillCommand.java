@@ -5,7 +5,7 @@ import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.process.MemberProcess;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -72,15 +72,16 @@ public final class DrillCommand {
                             description = "The length of the pause, 100ms to 30s. Default: 5s")
                     Duration length) {
         if (length.compareTo(MIN_PAUSE) < 0 || length.compareTo(MAX_PAUSE) > 0) {
-            throw new CliException(ExitCode.INVALID, "--for: " + Durations.human(length) + " (expected: 100ms to 30s)");
+            throw new CliException(
+                    ExitCode.INVALID, "--for: " + DurationText.human(length) + " (expected: 100ms to 30s)");
         }
         if (stepTimeout.compareTo(length) <= 0) {
             throw new CliException(
                     ExitCode.INVALID,
-                    "--wait: " + Durations.human(stepTimeout) + " (expected: longer than --for, "
-                            + Durations.human(length) + ")");
+                    "--wait: " + DurationText.human(stepTimeout) + " (expected: longer than --for, "
+                            + DurationText.human(length) + ")");
         }
-        return fault("leader-pause", "is paused for " + Durations.human(length), yes, node -> {
+        return fault("leader-pause", "is paused for " + DurationText.human(length), yes, node -> {
             node.pause(length);
             return context.deadline(length)::isExpired;
         });
@@ -134,7 +135,7 @@ public final class DrillCommand {
     private void checkStepTimeout() {
         if (stepTimeout.compareTo(MIN_WAIT) < 0 || stepTimeout.compareTo(MAX_WAIT) > 0) {
             throw new CliException(
-                    ExitCode.INVALID, "--wait: " + Durations.human(stepTimeout) + " (expected: 1s to 10m)");
+                    ExitCode.INVALID, "--wait: " + DurationText.human(stepTimeout) + " (expected: 1s to 10m)");
         }
     }
 }

@@ -12,6 +12,7 @@ import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.config.FileProblem;
+import dev.muster.files.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -19,12 +20,9 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Tests a restore: saves a backup of the live cluster, restores it into a temporary single-node cluster on this host,
@@ -56,14 +54,14 @@ final class RestoreDrill {
     ExitCode run() {
         drill.requireHealthyMembers();
         return drill.runRecorded("a backup", () -> {
-            Path folder = wrapIoErrors(() -> Files.createTempDirectory("muster-drill-"));
+            Path folder = FileProblem.unchecked(() -> Files.createTempDirectory("muster-drill-"));
             try (AckedLoad load = new AckedLoad(client)) {
                 drill.await("writes are acknowledged", () -> load.acknowledged() >= MIN_WRITES);
                 Set<String> before = load.ids();
                 Path file = folder.resolve("backup");
                 BackupCommand.save(context, client, file, Consistency.LINEARIZABLE);
                 long start = System.nanoTime();
-                wrapIoErrors(() -> Restore.into(folder.resolve("data"), file));
+                FileProblem.unchecked(() -> Restore.into(folder.resolve("data"), file));
                 return checkRestored(folder, load, before, start);
             } finally {
                 delete(folder);
@@ -74,7 +72,7 @@ final class RestoreDrill {
     private DrillView.Result checkRestored(Path folder, AckedLoad load, Set<String> before, long start) {
         int port = freePort();
         String endpoint = "127.0.0.1:" + port;
-        Process node = wrapIoErrors(() -> new ProcessBuilder(
+        Process node = FileProblem.unchecked(() -> new ProcessBuilder(
                         launcher.toString(),
                         "server",
                         "--node=" + NODE,
@@ -96,7 +94,8 @@ final class RestoreDrill {
                     load.takeThrough(restoredClient, NUMBERS_TO_TAKE);
                 } else {
                     context.output()
-                            .talk(String.join("\n", wrapIoErrors(() -> Files.readAllLines(folder.resolve("log")))));
+                            .talk(String.join(
+                                    "\n", FileProblem.unchecked(() -> Files.readAllLines(folder.resolve("log")))));
                 }
                 return new DrillView.Result(
                         "restore",
@@ -149,21 +148,8 @@ final class RestoreDrill {
     }
 
     private static void delete(Path folder) {
-        List<Path> files = wrapIoErrors(() -> {
-            try (Stream<Path> all = Files.walk(folder)) {
-                return all.sorted(Comparator.reverseOrder()).toList();
-            }
-        });
-        files.forEach(file -> wrapIoErrors(() -> Files.deleteIfExists(file)));
-    }
-
-    private interface FileOperation<T> {
-        T run() throws IOException;
-    }
-
-    private static <T> T wrapIoErrors(FileOperation<T> operation) {
         try {
-            return operation.run();
+            DurableFile.deleteFolder(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(FileProblem.text(e), e);
         }

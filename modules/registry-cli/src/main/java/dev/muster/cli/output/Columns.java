@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.output;
 
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -51,7 +51,7 @@ public final class Columns<T> {
                 header,
                 true,
                 false,
-                row -> value.apply(row).map(Durations::human).orElse(""),
+                row -> value.apply(row).map(DurationText::human).orElse(""),
                 row -> value.apply(row).map(Columns::millis).orElse("")));
     }
 
@@ -107,7 +107,7 @@ public final class Columns<T> {
     }
 
     private static String millis(Duration duration) {
-        return Durations.isUnknown(duration) ? "" : Long.toString(duration.toMillis());
+        return DurationText.isUnknown(duration) ? "" : Long.toString(duration.toMillis());
     }
 
     private record Column<T>(

@@ -6,7 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,7 @@ public final class JsonFields {
 
     /** Adds a duration in milliseconds, or null if it is unknown. */
     public JsonFields millis(String name, Duration value) {
-        object.add(name, Durations.isUnknown(value) ? JsonNull.INSTANCE : new JsonPrimitive(value.toMillis()));
+        object.add(name, DurationText.isUnknown(value) ? JsonNull.INSTANCE : new JsonPrimitive(value.toMillis()));
         return this;
     }
 

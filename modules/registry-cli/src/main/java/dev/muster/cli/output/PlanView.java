@@ -60,7 +60,7 @@ public final class PlanView {
 
     private static String details(Step step) {
         if (step.kind() != Step.Kind.CHANGE) {
-            return endpoints(step.after().or(step::before).orElseThrow());
+            return InstanceView.endpoints(step.after().or(step::before).orElseThrow());
         }
         Optional<ServiceInstance> listed = step.before();
         Optional<ServiceInstance> wanted = step.after();
@@ -82,7 +82,7 @@ public final class PlanView {
 
     private static Map<String, String> values(ServiceInstance instance) {
         Map<String, String> values = new TreeMap<>();
-        values.put("endpoints", endpoints(instance));
+        values.put("endpoints", InstanceView.endpoints(instance));
         values.put("zone", instance.zone());
         values.put("version", instance.version());
         values.put("weight", Integer.toString(instance.weight()));
@@ -91,11 +91,5 @@ public final class PlanView {
         instance.metadata()
                 .forEach((key, value) -> values.put(Reserved.isMetadataKey(key) ? key : "metadata." + key, value));
         return values;
-    }
-
-    private static String endpoints(ServiceInstance instance) {
-        return instance.endpoints().stream()
-                .map(each -> each.name() + "=" + each.protocol() + "://" + each.address())
-                .collect(Collectors.joining(" "));
     }
 }

@@ -4,7 +4,7 @@ package dev.muster.cli.output;
 import com.google.gson.JsonObject;
 import dev.muster.backup.BackupSummary;
 import dev.muster.backup.SiteContact;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -27,8 +27,9 @@ public record PromotionView(String folder, String file, Optional<SiteContact> co
 
     /** Returns when the backup last heard from the first site, and how far it was behind then. */
     public String contactLine(BackupSummary backup) {
-        return contact.map(last -> "last contact to the first site: " + last.time() + ", " + Durations.human(age(last))
-                        + " ago; the backup was " + behind(backup) + " revisions behind")
+        return contact.map(
+                        last -> "last contact to the first site: " + last.time() + ", " + DurationText.human(age(last))
+                                + " ago; the backup was " + behind(backup) + " revisions behind")
                 .orElse("last contact to the first site: unknown, because an older release followed it; changes after"
                         + " the revision below are lost");
     }

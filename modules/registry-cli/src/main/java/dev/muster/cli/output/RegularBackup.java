@@ -2,7 +2,7 @@
 package dev.muster.cli.output;
 
 import com.google.gson.JsonObject;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import dev.muster.sync.backup.RegularBackups;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +40,7 @@ public record RegularBackup(
     @Override
     public String sentence() {
         String place = place() + ": ";
-        String newest = lastGood.map(time -> "last good one " + Durations.rough(age) + " ago")
+        String newest = lastGood.map(time -> "last good one " + DurationText.rough(age) + " ago")
                 .orElse("no good one yet");
         String warnings = (problem.isEmpty() ? "" : problem + "; ")
                 + (foreign == 0 ? "" : RegularBackups.foreignText(foreign) + "; ");

@@ -2,7 +2,7 @@
 package dev.muster.cli.output;
 
 import com.google.gson.JsonObject;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import dev.muster.config.site.FailoverReport;
 import dev.muster.config.site.SiteReport;
 import java.time.Instant;
@@ -47,7 +47,7 @@ public record SitesView(
         String kept =
                 site.services() == 0 ? "there are no copies" : copies + " stay until they are " + site.stale() + " old";
         String age = site.age(isAttended, now)
-                .map(time -> " for " + Durations.rough(time))
+                .map(time -> " for " + DurationText.rough(time))
                 .orElse("");
         String state = switch (site.state(isAttended)) {
             case CURRENT -> contact;

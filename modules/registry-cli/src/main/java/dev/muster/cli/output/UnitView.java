@@ -3,7 +3,7 @@ package dev.muster.cli.output;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class UnitView {
     }
 
     private static String age(String millis) {
-        return millis.isEmpty() ? "none" : Durations.human(Duration.ofMillis(Long.parseLong(millis))) + " old";
+        return millis.isEmpty() ? "none" : DurationText.human(Duration.ofMillis(Long.parseLong(millis))) + " old";
     }
 
     static List<JsonObject> objects(JsonObject answer, String name) {

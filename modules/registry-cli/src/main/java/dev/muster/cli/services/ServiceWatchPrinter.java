@@ -11,7 +11,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.client.Subscription;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import dev.muster.host.Deadline;
 import java.time.Duration;
 import java.util.List;
@@ -87,7 +87,7 @@ final class ServiceWatchPrinter {
         if (staleNow != stale) {
             output.talk(
                     staleNow
-                            ? "no node has confirmed the list for " + Durations.human(age) + ": it may be outdated"
+                            ? "no node has confirmed the list for " + DurationText.human(age) + ": it may be outdated"
                             : "the list is up to date again");
         }
         stale = staleNow;

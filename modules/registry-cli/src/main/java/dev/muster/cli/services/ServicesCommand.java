@@ -22,7 +22,7 @@ import dev.muster.client.Position;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSummary;
 import dev.muster.client.WriteResult;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import dev.muster.host.StopSignal;
 import java.time.Duration;
 import java.util.List;
@@ -261,7 +261,7 @@ public final class ServicesCommand {
 
     private static void explain(Output output, String service, LookupResult result) {
         output.talk(service + " at revision "
-                + Long.toUnsignedString(result.position().revision()) + ", age " + Durations.human(result.age()));
+                + Long.toUnsignedString(result.position().revision()) + ", age " + DurationText.human(result.age()));
         if (!result.known()) {
             output.talk("no instance is registered");
         } else if (result.notServing() > 0) {

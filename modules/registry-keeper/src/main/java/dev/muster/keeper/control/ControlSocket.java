@@ -4,7 +4,7 @@ package dev.muster.keeper.control;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import dev.muster.keeper.process.DaemonThreads;
+import dev.muster.host.DaemonThreads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;

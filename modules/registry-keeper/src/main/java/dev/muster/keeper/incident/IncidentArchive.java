@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.incident;
 
+import dev.muster.files.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A folder that contains one folder for each incident. Its count, size and age are bounded: the oldest incidents are
@@ -171,7 +169,7 @@ public final class IncidentArchive {
                 removeUnfinished(folder);
                 interrupted.add(archive(folder, name.get()));
             } else {
-                remove(folder);
+                DurableFile.deleteFolder(folder);
             }
         }
     }
@@ -198,7 +196,7 @@ public final class IncidentArchive {
                     || incident.at().isBefore(oldest);
             if (tooMany && count > 1) {
                 try {
-                    remove(incident.folder());
+                    DurableFile.deleteFolder(incident.folder());
                 } catch (IOException e) {
                     throw unusable(e);
                 }
@@ -228,29 +226,10 @@ public final class IncidentArchive {
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.toList()) {
                 if (file.getFileName().toString().endsWith(UNFINISHED)) {
-                    remove(file);
+                    DurableFile.deleteFolder(file);
                 }
             }
         }
-    }
-
-    private static void remove(Path path) throws IOException {
-        Files.walkFileTree(path, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException e) throws IOException {
-                if (e != null) {
-                    throw e;
-                }
-                Files.delete(folder);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 
     private ArchiveException unusable(Exception e) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.incident;
 
+import static com.google.common.collect.Comparators.min;
+
 import dev.muster.client.Change;
 import dev.muster.client.EventLog;
 import dev.muster.client.EventQuery;
@@ -8,7 +10,7 @@ import dev.muster.client.EventType;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
-import dev.muster.keeper.process.DaemonThreads;
+import dev.muster.host.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -167,10 +169,6 @@ public final class IncidentUploader implements AutoCloseable {
 
     private static String printable(String text) {
         return text.replaceAll("[^\\x20-\\x7e]", "?");
-    }
-
-    private static Duration min(Duration a, Duration b) {
-        return a.compareTo(b) < 0 ? a : b;
     }
 
     /** Waits for a signal, or until the timeout if there is one. */

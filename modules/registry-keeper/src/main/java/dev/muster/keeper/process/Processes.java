@@ -2,7 +2,7 @@
 package dev.muster.keeper.process;
 
 import dev.muster.host.ProcFiles;
-import dev.muster.host.ProcFiles.Stat;
+import dev.muster.host.ProcFiles.HostProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ public final class Processes {
 
     /** Whether the process exists and SIGSTOP has stopped it. */
     public boolean isStopped(ProcessId id) {
-        return isAlive(id) && proc.find(id.pid()).filter(Stat::stopped).isPresent();
+        return isAlive(id) && proc.find(id.pid()).filter(HostProcess::paused).isPresent();
     }
 
     /** Whether the process is a Java virtual machine. */
@@ -95,7 +95,7 @@ public final class Processes {
         }
     }
 
-    private List<ProcessId> findAll(Predicate<Stat> filter) {
+    private List<ProcessId> findAll(Predicate<HostProcess> filter) {
         return proc.ids().stream()
                 .sorted()
                 .flatMap(pid -> proc.find(pid).stream())

@@ -8,6 +8,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.Position;
 import dev.muster.config.FileProblem;
+import dev.muster.host.DaemonThreads;
 import dev.muster.host.Deadline;
 import dev.muster.host.StopSignal;
 import java.io.IOException;
@@ -77,11 +78,9 @@ public final class BackupFolderWriter implements Backups.Follower {
 
     private void follow(Backups backups) {
         byte[] token = folder.resumeToken();
-        CompletableFuture<Void> received = CompletableFuture.runAsync(() -> backups.follow(token, this), task -> {
-            Thread thread = new Thread(task, "backup-follow");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        CompletableFuture<Void> received = CompletableFuture.runAsync(
+                () -> backups.follow(token, this),
+                task -> DaemonThreads.named("backup-follow").newThread(task).start());
         try {
             context.stop().await(received, StopSignal.UNLIMITED);
         } finally {

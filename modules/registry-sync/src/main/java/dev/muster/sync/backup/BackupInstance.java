@@ -8,8 +8,7 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.system.BackupNames;
 import dev.muster.config.system.SystemNames;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import dev.muster.host.HostName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -40,13 +39,14 @@ final class BackupInstance {
 
     /** Describes a folder on this host with regular backups. Its id begins with the name of the host, for events. */
     static ServiceInstance regular(Path folder, Duration interval) {
-        return describe(folder, idPrefix(host()), "").metadata(BackupNames.INTERVAL, interval.toString());
+        return describe(folder, idPrefix(HostName.orElse("localhost")), "")
+                .metadata(BackupNames.INTERVAL, interval.toString());
     }
 
     /** Describes the last good backup in such a folder. This instance has no lease, so it stays when the process ends. */
     static ServiceInstance last(Path folder, Duration interval, Whole backup) {
         return withLastGood(
-                describe(folder, idPrefix(host()), BackupNames.LAST)
+                describe(folder, idPrefix(HostName.orElse("localhost")), BackupNames.LAST)
                         .metadata(BackupNames.INTERVAL, interval.toString()),
                 backup);
     }
@@ -67,7 +67,7 @@ final class BackupInstance {
     }
 
     private static ServiceInstance describe(Path folder, String idPrefix, String idSuffix) {
-        String host = host();
+        String host = HostName.orElse("localhost");
         String path = folder.toAbsolutePath().normalize().toString();
         // Host names and paths can contain characters that are invalid in an instance id.
         String id = idPrefix + String.format("%08x", (host + ":" + path).hashCode()) + idSuffix;
@@ -75,13 +75,5 @@ final class BackupInstance {
                 // An instance needs an endpoint, but a backup has no port. The metadata contains the real host name.
                 .endpoint(new Endpoint("folder", "file", "localhost", 1))
                 .metadata(Map.of(BackupNames.FOLDER, path, BackupNames.HOST, host));
-    }
-
-    private static String host() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "localhost";
-        }
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.backup;
 
+import static com.google.common.collect.Comparators.max;
+import static com.google.common.collect.Comparators.min;
+
 import dev.muster.config.Values;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,13 +80,5 @@ public record BackupPlan(Duration every, int keep, Optional<Path> program) {
                 new ArrayList<>(List.of("--every", Values.text(every), "--keep", Integer.toString(keep)));
         program.ifPresent(path -> arguments.addAll(List.of("--then", path.toString())));
         return arguments;
-    }
-
-    private static Duration min(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
-    }
-
-    private static Duration max(Duration one, Duration other) {
-        return one.compareTo(other) > 0 ? one : other;
     }
 }

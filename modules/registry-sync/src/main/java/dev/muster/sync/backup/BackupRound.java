@@ -7,7 +7,7 @@ import dev.muster.backup.BackupArchive.Entry;
 import dev.muster.backup.BackupArchive.Whole;
 import dev.muster.client.Change;
 import dev.muster.client.MusterClient;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import dev.muster.config.FileProblem;
 import dev.muster.host.job.JobException;
 import dev.muster.host.job.TimedJob;
@@ -106,7 +106,7 @@ final class BackupRound {
     private void handOver(Path program, Path backup) {
         int exitCode = TimedJob.run(List.of(program.toString(), backup.toString()), plan.programTime())
                 .orElseThrow(() -> new JobException("--then " + program + ": killed, because it still ran after "
-                        + Durations.human(plan.programTime())
+                        + DurationText.human(plan.programTime())
                         + "; see why it hangs, or let it copy in the background"));
         if (exitCode != 0) {
             throw new JobException("--then " + program + ": ended with " + exitCode

@@ -3,7 +3,7 @@ package dev.muster.sync.backup;
 
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import dev.muster.host.StopSignal;
 import dev.muster.sync.backup.BackupRound.Result;
 import java.nio.file.Path;
@@ -91,7 +91,7 @@ public final class RegularBackups {
     private boolean runRound() {
         CompletableFuture<Result> result = CompletableFuture.supplyAsync(() -> round.run(Instant.now()), worker);
         if (!awaitStopOr(result, roundTime)) {
-            String problem = "the backup still runs after " + Durations.human(roundTime)
+            String problem = "the backup still runs after " + DurationText.human(roundTime)
                     + "; check whether the disk of this folder hangs";
             context.log(now() + " " + problem);
             registration.report(new Result(last.newest(), last.foreign(), problem));
@@ -105,7 +105,7 @@ public final class RegularBackups {
         if (last.problem().isEmpty()) {
             return awaitNext();
         }
-        context.log(now() + " failed, next attempt in " + Durations.rough(plan.retry()) + ": " + last.problem());
+        context.log(now() + " failed, next attempt in " + DurationText.rough(plan.retry()) + ": " + last.problem());
         return awaitStopOr(new CompletableFuture<>(), plan.retry());
     }
 

@@ -2,8 +2,7 @@
 package dev.muster.sync.daemon;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import dev.muster.v1.Error;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import dev.muster.host.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -26,15 +25,14 @@ public final class DaemonLoop implements AutoCloseable {
 
     private final ScheduledExecutorService thread;
     private final Consumer<String> log;
-    private final ExecutorService blocking =
-            Executors.newCachedThreadPool(new DefaultThreadFactory("muster-call", true));
+    private final ExecutorService blocking = Executors.newCachedThreadPool(DaemonThreads.named("muster-call"));
     private final ExecutorService logger = new ThreadPoolExecutor(
             1,
             1,
             0,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(MAX_WAITING_LINES),
-            new DefaultThreadFactory("muster-log", true),
+            DaemonThreads.named("muster-log"),
             new ThreadPoolExecutor.DiscardPolicy());
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
 

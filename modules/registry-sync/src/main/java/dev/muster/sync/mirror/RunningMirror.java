@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.mirror;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.muster.client.MusterClient;
+import dev.muster.host.DaemonThreads;
 import dev.muster.sync.daemon.DaemonLoop;
 import dev.muster.sync.sites.Site;
 import dev.muster.sync.sites.Sites;
@@ -23,10 +23,7 @@ public final class RunningMirror implements AutoCloseable {
     private static final Duration RESIGN_TIMEOUT = Duration.ofSeconds(5);
 
     private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(new ThreadFactoryBuilder()
-                    .setNameFormat("muster-mirror")
-                    .setDaemon(true)
-                    .build());
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("muster-mirror"));
     private final DaemonLoop loop;
     private final Mirror mirror;
     private final Future<?> ticks;

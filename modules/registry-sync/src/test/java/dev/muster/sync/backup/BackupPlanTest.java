@@ -3,7 +3,7 @@ package dev.muster.sync.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.config.Durations;
+import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -44,6 +44,6 @@ final class BackupPlanTest {
     }
 
     private static BackupPlan plan(String every) {
-        return new BackupPlan(Durations.parse(every), 30, Optional.empty());
+        return new BackupPlan(DurationText.require(every), 30, Optional.empty());
     }
 }

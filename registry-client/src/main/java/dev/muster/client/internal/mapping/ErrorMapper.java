@@ -117,31 +117,11 @@ public final class ErrorMapper {
         return reason == Reason.REASON_UNKNOWN_OUTCOME ? Fate.UNKNOWN : Fate.NOT_APPLIED;
     }
 
+    /** Each reason of the schema has a constant of the same name. */
     static MusterException.Reason reason(Reason reason) {
-        return switch (reason) {
-            case REASON_INVALID -> MusterException.Reason.INVALID;
-            case REASON_NOT_FOUND -> MusterException.Reason.NOT_FOUND;
-            case REASON_FENCED -> MusterException.Reason.FENCED;
-            case REASON_SESSION_UNKNOWN -> MusterException.Reason.SESSION_UNKNOWN;
-            case REASON_STALE_GENERATION -> MusterException.Reason.STALE_GENERATION;
-            case REASON_OUT_OF_SEQUENCE -> MusterException.Reason.OUT_OF_SEQUENCE;
-            case REASON_LEASE_UNKNOWN -> MusterException.Reason.LEASE_UNKNOWN;
-            case REASON_CONFLICT -> MusterException.Reason.CONFLICT;
-            case REASON_LIMIT -> MusterException.Reason.LIMIT;
-            case REASON_STALE_TERM -> MusterException.Reason.STALE_TERM;
-            case REASON_UNSUPPORTED -> MusterException.Reason.UNSUPPORTED;
-            case REASON_WRONG_CLUSTER -> MusterException.Reason.WRONG_CLUSTER;
-            case REASON_NOT_LEADER -> MusterException.Reason.NOT_LEADER;
-            case REASON_UNAVAILABLE -> MusterException.Reason.UNAVAILABLE;
-            case REASON_UNKNOWN_OUTCOME -> MusterException.Reason.UNKNOWN_OUTCOME;
-            case REASON_TOO_OLD -> MusterException.Reason.TOO_OLD;
-            case REASON_EXHAUSTED -> MusterException.Reason.EXHAUSTED;
-            case REASON_CLOSED -> MusterException.Reason.CLOSED;
-            case REASON_NOT_RETAINED -> MusterException.Reason.NOT_RETAINED;
-            case REASON_PERMISSION_DENIED -> MusterException.Reason.PERMISSION_DENIED;
-            case REASON_UNAUTHENTICATED -> MusterException.Reason.UNAUTHENTICATED;
-            case REASON_INTERNAL, REASON_UNSPECIFIED, UNRECOGNIZED -> MusterException.Reason.INTERNAL;
-        };
+        return reason == Reason.REASON_UNSPECIFIED || reason == Reason.UNRECOGNIZED
+                ? MusterException.Reason.INTERNAL
+                : MusterException.Reason.valueOf(reason.name().substring("REASON_".length()));
     }
 
     private static Reason reason(Status.Code code) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.access;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.access.AccessControl.Identity;
@@ -10,8 +11,6 @@ import dev.muster.v1.Credential;
 import dev.muster.v1.Reason;
 import io.grpc.Metadata;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -124,11 +123,7 @@ public final class Authenticator {
     }
 
     private static ByteString sha256(String token) {
-        try {
-            return ByteString.copyFrom(
-                    MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
+        return ByteString.copyFrom(
+                Hashing.sha256().hashString(token, StandardCharsets.UTF_8).asBytes());
     }
 }

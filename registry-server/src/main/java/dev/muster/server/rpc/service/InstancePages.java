@@ -3,6 +3,7 @@ package dev.muster.server.rpc.service;
 
 import com.google.common.collect.Lists;
 import dev.muster.core.Limits;
+import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
@@ -65,7 +66,7 @@ final class InstancePages {
             if (isFull || !isWanted) {
                 break;
             }
-            boolean isListed = !request.getNamespace().isEmpty() || !ServicePages.isLock(service);
+            boolean isListed = !request.getNamespace().isEmpty() || !Locks.isLock(service);
             isFull = isListed && visibility.includes(service) && !add(service, "");
         }
         return isFull

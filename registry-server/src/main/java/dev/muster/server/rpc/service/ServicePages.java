@@ -67,14 +67,7 @@ public final class ServicePages {
         return (request.getContains().isEmpty()
                         || service.name().toString().contains(ServiceName.lowerCase(request.getContains())))
                 && (!request.getImpaired() || service.serving() < service.size() || Lookups.held(state, service) > 0)
-                && !((request.getWithoutLocks() || request.getNamespace().isEmpty()) && isLock(service));
-    }
-
-    /** Whether clients use the service as a lock. Only a list of their namespace has locks. */
-    static boolean isLock(ServiceEntry service) {
-        return service.namespace().equals(Locks.NAMESPACE)
-                && service.size() == 1
-                && service.instance(Locks.HOLDER) != null;
+                && !((request.getWithoutLocks() || request.getNamespace().isEmpty()) && Locks.isLock(service));
     }
 
     private static ServiceSummary summary(RegistryState state, ServiceEntry service) {

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * and trust managers of gRPC that reload within one context, a client could connect with a certificate that is no
  * longer accepted.
  */
-final class NewestSslContext extends SslContext {
-    private static final Logger LOG = LoggerFactory.getLogger(NewestSslContext.class);
+final class NodeSslContext extends SslContext {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSslContext.class);
 
     /** Creates the context for some credentials. */
     private interface Factory {
@@ -43,7 +43,7 @@ final class NewestSslContext extends SslContext {
     private final Factory factory;
     private volatile Built built;
 
-    private NewestSslContext(Supplier<TlsCredentials> credentials, Factory factory) {
+    private NodeSslContext(Supplier<TlsCredentials> credentials, Factory factory) {
         this.credentials = credentials;
         this.factory = factory;
         this.built = build(credentials.get());
@@ -51,7 +51,7 @@ final class NewestSslContext extends SslContext {
 
     /** Creates the context of the client port. */
     static SslContext forServer(Supplier<TlsCredentials> credentials, ClientAuth clientAuth, TlsEngine engine) {
-        return new NewestSslContext(credentials, newest -> {
+        return new NodeSslContext(credentials, newest -> {
             Optional<String> obstacle = NativeTls.obstacle(engine, newest);
             LOG.info(
                     "TLS for clients uses {}",
@@ -62,7 +62,7 @@ final class NewestSslContext extends SslContext {
 
     /** Creates the context of the HTTP port, which speaks HTTP/1.1. */
     static SslContext forHttp(Supplier<TlsCredentials> credentials, TlsEngine engine) {
-        return new NewestSslContext(
+        return new NodeSslContext(
                 credentials,
                 newest ->
                         server(newest, ClientAuth.OPTIONAL).sslProvider(provider(NativeTls.obstacle(engine, newest))));
@@ -81,7 +81,7 @@ final class NewestSslContext extends SslContext {
 
     /** Creates the context of connections to other nodes. */
     static SslContext forClient(Supplier<TlsCredentials> credentials) {
-        return new NewestSslContext(
+        return new NodeSslContext(
                 credentials,
                 newest -> GrpcSslContexts.configure(
                         SslContextBuilder.forClient().keyManager(newest.keys().orElse(null)), SslProvider.JDK));

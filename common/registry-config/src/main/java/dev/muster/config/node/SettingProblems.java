@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Collects all problems of a configuration, so that the operator sees them at once. Confined to one thread. */
-final class Problems {
+final class SettingProblems {
     private final List<String> lines = new ArrayList<>();
 
     /** Adds a problem of a value; {@code origin} says where the value was set. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper.process;
+package dev.muster.host;
 
 import java.util.concurrent.ThreadFactory;
 
