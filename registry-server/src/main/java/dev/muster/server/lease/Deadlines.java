@@ -52,6 +52,11 @@ final class Deadlines {
             }
         }
 
+        /** Whether more than half of the time to live has passed since the last renewal. */
+        boolean isHalfOver(long now) {
+            return !held && deadline - now < ttlNanos / 2;
+        }
+
         /** Whether the lease no longer exists. */
         boolean removed() {
             return removed;

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *       so the outcome is certain once the barrier is applied.
  *   <li>If the process was suspended, it received no keep-alives in that time. The reaper extends every lease by that
  *       time.
- *   <li>No lease expires while a fleet of clients is reconnecting to a new leader; {@link ReturningSessions} limits that time.
+ *   <li>No lease expires while a fleet of clients is reconnecting; {@link ReconnectStorm} limits that time.
  * </ul>
  */
 public final class LeaseReaper implements ReplicaListener {
@@ -78,7 +78,7 @@ public final class LeaseReaper implements ReplicaListener {
     private volatile long processedSequence;
 
     private long lastTick;
-    private ReturningSessions returning = new ReturningSessions(List.of(), 0);
+    private ReconnectStorm storm = new ReconnectStorm(List.of(), 0);
 
     private LeaseReaper(Replica replica, EventLoop loop, LongConsumer expired) {
         this.replica = replica;
@@ -193,7 +193,7 @@ public final class LeaseReaper implements ReplicaListener {
             ticks.start();
             lastTick = loop.nanos();
             scan(replica.state());
-            returning = new ReturningSessions(replica.state().sessions().all(), lastTick);
+            storm = new ReconnectStorm(replica.state().sessions().all(), lastTick);
         }
         outcomeListeners.forEach(Runnable::run);
     }
@@ -210,7 +210,7 @@ public final class LeaseReaper implements ReplicaListener {
             deadlines.extend(late);
         }
         update(replica.state());
-        if (stillLeads() && !returning.isFleetReturning(now)) {
+        if (stillLeads() && !storm.delaysExpiries(now)) {
             expire(false, now);
             expire(true, now);
         }
@@ -284,8 +284,8 @@ public final class LeaseReaper implements ReplicaListener {
 
     private void applyRenewals() {
         for (LeaseRenewals next = renewals.poll(); next != null; next = renewals.poll()) {
+            storm.onRenewal(next, deadlines, replica.state().sessions(), loop.nanos());
             next.apply(deadlines);
-            returning.onRenewal(next, loop.nanos());
         }
     }
 

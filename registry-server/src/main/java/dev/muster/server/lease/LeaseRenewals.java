@@ -21,6 +21,10 @@ final class LeaseRenewals {
         this.arrival = arrival;
     }
 
+    long arrival() {
+        return arrival;
+    }
+
     int size() {
         return leases.length;
     }

@@ -240,6 +240,24 @@ final class LeaseReaperTest {
         }
     }
 
+    @Test
+    void noLeaseEndsWhileTheClientsOfALostFollowerReconnect() {
+        long dead = Replicas.opened(replica, TTL);
+        List<Long> fleet = Stream.generate(() -> Replicas.opened(replica, TTL))
+                .limit(2L * ReturningSessions.FLEET)
+                .toList();
+        loop.advance(ALMOST_TTL);
+
+        renewFor(Duration.ofSeconds(1), fleet.subList(0, ReturningSessions.FLEET));
+        assertThat(expiries()).isEmpty();
+
+        for (int second = 0; second <= ReturningSessions.WINDOW.toSeconds(); second++) {
+            renewFor(Duration.ofSeconds(1), fleet);
+        }
+        assertThat(exists(dead)).isFalse();
+        assertThat(fleet).allMatch(this::exists);
+    }
+
     private List<Long> sessionsOfAnEarlierTerm(int count) {
         List<Long> sessions = Stream.generate(() -> Replicas.opened(replica, TTL))
                 .limit(count)

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.lease;
+
+import dev.muster.core.session.Session;
+import dev.muster.core.session.Sessions;
+import java.util.ArrayDeque;
+
+/**
+ * Decides whether expiries wait for a fleet of clients: for {@link ReturningSessions} after an election, and at any time while many
+ * sessions renew late. The loss of a follower causes no election, but its clients reconnect together, too. Dead processes renew
+ * nothing, so they never look like a storm. Confined to the event loop.
+ */
+final class ReconnectStorm {
+    private final ReturningSessions returning;
+
+    /** The times of the newest late renewals, at most {@link ReturningSessions#FLEET}. */
+    private final ArrayDeque<Long> lateRenewals = new ArrayDeque<>();
+
+    private long lastCalm;
+
+    ReconnectStorm(Iterable<Session> sessions, long termStart) {
+        this.returning = new ReturningSessions(sessions, termStart);
+        this.lastCalm = termStart;
+    }
+
+    /** Records a keep-alive before it is applied to the deadlines. */
+    void onRenewal(LeaseRenewals renewals, Deadlines deadlines, Sessions sessions, long now) {
+        returning.onRenewal(renewals, now);
+        for (int position = 0; position < renewals.size(); position++) {
+            Deadlines.Entry lease = renewals.entry(position, deadlines);
+            // Clients renew a session after a third of its time. Other leases have other habits.
+            if (lease != null && lease.isHalfOver(renewals.arrival()) && sessions.get(lease.id) != null) {
+                lateRenewals.add(now);
+                if (lateRenewals.size() > ReturningSessions.FLEET) {
+                    lateRenewals.remove();
+                }
+            }
+        }
+    }
+
+    /** Called at each tick. A storm that does not end delays expiries only once. */
+    boolean delaysExpiries(long now) {
+        boolean manyAreLate = lateRenewals.size() == ReturningSessions.FLEET
+                && now - lateRenewals.element() < ReturningSessions.WINDOW.toNanos();
+        if (!returning.isFleetReturning(now) && !manyAreLate) {
+            lastCalm = now;
+            return false;
+        }
+        return now - lastCalm < ReturningSessions.MAX_RETURN.toNanos();
+    }
+}
