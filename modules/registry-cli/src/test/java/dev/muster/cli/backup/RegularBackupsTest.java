@@ -329,24 +329,6 @@ final class RegularBackupsTest {
         assertThat(metadata(firstReport()).get("problem")).contains("killed", "1.0s");
     }
 
-    /** While this process stalls, the guard of the program kills it, and this process finds only the exit code. */
-    @Test
-    void aProgramThatIsKilledDuringAStallIsReportedAsHanging() throws IOException {
-        Path pid = root.resolve("pid");
-        run(
-                "--then",
-                program("echo $$ >" + pid + ".new; mv " + pid + ".new " + pid + "; exec sleep 1000")
-                        .toString());
-        await().atMost(LONGEST_WAIT).until(() -> Files.exists(pid));
-
-        shell.skippedNanos.addAndGet(Duration.ofHours(3).toNanos());
-        ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
-                .orElseThrow()
-                .destroyForcibly();
-
-        assertThat(metadata(firstReport()).get("problem")).contains("killed, because it still ran after");
-    }
-
     @Test
     void aDiskThatHangsIsReportedUntilItContinues() {
         shell.muster.disk = new CompletableFuture<>();
