@@ -59,6 +59,9 @@ public final class LeaseReaper implements ReplicaListener {
     /** The number of leases in one command: far below the limit of the registry, and applied quickly. */
     static final int MAX_BATCH = 1_000;
 
+    /** Shorter than the restart of a node. */
+    private static final Duration MEMBER_CHECK_INTERVAL = Duration.ofSeconds(1);
+
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     private final Replica replica;
@@ -78,6 +81,7 @@ public final class LeaseReaper implements ReplicaListener {
     private volatile long processedSequence;
 
     private long lastTick;
+    private long lastMemberCheck;
     private ReconnectStorm storm = new ReconnectStorm(List.of(), 0);
 
     private LeaseReaper(Replica replica, EventLoop loop, LongConsumer expired) {
@@ -192,6 +196,7 @@ public final class LeaseReaper implements ReplicaListener {
         if (term != 0) {
             ticks.start();
             lastTick = loop.nanos();
+            lastMemberCheck = lastTick;
             scan(replica.state());
             storm = new ReconnectStorm(replica.state().sessions().all(), lastTick);
         }
@@ -210,9 +215,22 @@ public final class LeaseReaper implements ReplicaListener {
             deadlines.extend(late);
         }
         update(replica.state());
+        checkMembers(now);
         if (stillLeads() && !storm.delaysExpiries(now)) {
             expire(false, now);
             expire(true, now);
+        }
+    }
+
+    private void checkMembers(long now) {
+        if (replica.state().sessions().size() >= ReturningSessions.FLEET
+                && now - lastMemberCheck >= MEMBER_CHECK_INTERVAL.toNanos()) {
+            lastMemberCheck = now;
+            var unused = replica.answeringMembers()
+                    .thenAcceptAsync(
+                            members ->
+                                    storm.onAnswering(members, replica.state().sessions(), loop.nanos()),
+                            loop);
         }
     }
 

@@ -3,24 +3,34 @@ package dev.muster.server.lease;
 
 import dev.muster.core.session.Session;
 import dev.muster.core.session.Sessions;
+import dev.muster.server.replica.Peer;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /**
- * Decides whether expiries wait for a fleet of clients: for {@link ReturningSessions} after an election, and at any time while many
- * sessions renew late. The loss of a follower causes no election, but its clients reconnect together, too. Dead processes renew
- * nothing, so they never look like a storm. Confined to the event loop.
+ * Decides whether expiries wait for a fleet of clients: for {@link ReturningSessions} after an election or the loss of a follower,
+ * and at any time while many sessions renew late. Dead processes renew nothing, so they never look like a storm. Confined to the event loop.
  */
 final class ReconnectStorm {
-    private final ReturningSessions returning;
+    private ReturningSessions returning;
 
     /** The times of the newest late renewals, at most {@link ReturningSessions#FLEET}. */
     private final ArrayDeque<Long> lateRenewals = new ArrayDeque<>();
 
     private long lastCalm;
+    private List<Peer> answering = List.of();
 
     ReconnectStorm(Iterable<Session> sessions, long termStart) {
         this.returning = new ReturningSessions(sessions, termStart);
         this.lastCalm = termStart;
+    }
+
+    /** Records which members answer the leader. The clients of one that has stopped answering reconnect together. */
+    void onAnswering(List<Peer> members, Sessions sessions, long now) {
+        if (!members.containsAll(answering)) {
+            returning = new ReturningSessions(sessions.all(), now);
+        }
+        answering = members;
     }
 
     /** Records a keep-alive before it is applied to the deadlines. */

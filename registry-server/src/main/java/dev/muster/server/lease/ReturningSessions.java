@@ -8,8 +8,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Tells a new leader whether a fleet of clients is still reconnecting. That can take longer than their leases last. As long as many
- * sessions return, the silence of the others shows only that they wait for their turn. Each session counts once in a term, so clients
+ * Tells a leader whether a fleet of clients is still reconnecting. That can take longer than their leases last. As long as many
+ * sessions return, the silence of the others shows only that they wait for their turn. Each session counts once, so clients
  * that reconnect all the time cannot delay expiries. Confined to the event loop.
  */
 final class ReturningSessions {
@@ -22,18 +22,18 @@ final class ReturningSessions {
     /** A reconnect storm can last longer than the window. Each absent session justifies this time. */
     static final Duration TIME_OF_SESSION = Duration.ofMillis(5);
 
-    /** No return lasts longer, from the start of the term. */
+    /** No return lasts longer. */
     static final Duration MAX_RETURN = Duration.ofMinutes(2);
 
     private final Set<Long> absent = new HashSet<>();
     /** The times of the newest returns, at most {@link #FLEET}. */
     private final ArrayDeque<Long> returns = new ArrayDeque<>();
 
-    private final long termStart;
+    private final long start;
 
-    /** Expects the sessions that exist at the start of a term. */
-    ReturningSessions(Iterable<Session> sessions, long termStart) {
-        this.termStart = termStart;
+    /** Expects the sessions that exist at the start of a term, or when a follower is lost. */
+    ReturningSessions(Iterable<Session> sessions, long start) {
+        this.start = start;
         sessions.forEach(session -> absent.add(session.id()));
     }
 
@@ -50,16 +50,16 @@ final class ReturningSessions {
     }
 
     boolean isFleetReturning(long now) {
-        if (now - termStart >= MAX_RETURN.toNanos()) {
+        if (now - start >= MAX_RETURN.toNanos()) {
             absent.clear();
             return false;
         }
         long gracePeriod = absent.size() < FLEET ? 0 : absent.size() * TIME_OF_SESSION.toNanos();
         if (returns.size() < FLEET) {
-            return now - termStart < gracePeriod;
+            return now - start < gracePeriod;
         }
         // The last clients of a long return have failed most often, and come slowly.
-        long tail = Math.max(WINDOW.toNanos(), (returns.element() - termStart) / 2);
+        long tail = Math.max(WINDOW.toNanos(), (returns.element() - start) / 2);
         return now - returns.element() < Math.max(tail, gracePeriod);
     }
 }

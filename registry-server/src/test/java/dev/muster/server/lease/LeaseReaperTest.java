@@ -241,7 +241,7 @@ final class LeaseReaperTest {
     }
 
     @Test
-    void noLeaseEndsWhileTheClientsOfALostFollowerReconnect() {
+    void noLeaseEndsWhileManySessionsRenewLate() {
         long dead = Replicas.opened(replica, TTL);
         List<Long> fleet = Stream.generate(() -> Replicas.opened(replica, TTL))
                 .limit(2L * ReturningSessions.FLEET)
@@ -256,6 +256,22 @@ final class LeaseReaperTest {
         }
         assertThat(exists(dead)).isFalse();
         assertThat(fleet).allMatch(this::exists);
+    }
+
+    @Test
+    void theClientsOfALostFollowerHaveTimeToReconnect() {
+        List<Long> fleet = Stream.generate(() -> Replicas.opened(replica, TTL))
+                .limit(3_000)
+                .toList();
+        loop.advance(Duration.ofSeconds(2));
+
+        replica.silentMembers(replica.node());
+        loop.advance(
+                ReturningSessions.TIME_OF_SESSION.multipliedBy(fleet.size()).minus(TICKS));
+        assertThat(expiries()).isEmpty();
+
+        loop.advance(Duration.ofSeconds(2));
+        assertThat(fleet).noneMatch(this::exists);
     }
 
     private List<Long> sessionsOfAnEarlierTerm(int count) {
