@@ -38,7 +38,7 @@ final class OptionsTest {
     @Test
     void quickRunHasFewWorksUnlessSomeAreNamed() {
         assertThat(workloads("--quick")).hasSize(3);
-        assertThat(workloads("--quick", "--only", "gap at kill")).containsExactly("command that prints a service");
+        assertThat(workloads("--quick", "--only", "gap at kill")).containsExactly("gap at kill -9 of the leader");
     }
 
     @ParameterizedTest
@@ -65,7 +65,7 @@ final class OptionsTest {
 
     @Test
     void numberOfClientsAppliesToAllWorksWithManyConnections() {
-        assertThat(workloads("--clients", "77", "--only", "77")).hasSize(4);
+        assertThat(workloads("--clients", "77", "--only", "77")).hasSize(7);
     }
 
     private static Stream<String> workloads(String... arguments) {
