@@ -76,9 +76,17 @@ public final class LockOrder {
                     && doubtUntil <= stays.get(last).first().span().from()
                     && sent - stays.get(last).span().until() <= SOON.toNanos()) {
                 Stay longer = stays.get(last);
-                stays.set(last, new Stay(longer.first(), new Span(longer.span().from(), waitEnd)));
+                stays.set(
+                        last,
+                        new Stay(
+                                longer.first(),
+                                new Span(
+                                        longer.span().from(),
+                                        Math.max(longer.span().from(), waitEnd))));
             } else {
-                stays.add(new Stay(call, new Span(Math.min(sent + SOON.toNanos(), waitEnd), waitEnd)));
+                // A request that hardly waits can still be in transit at the end of its wait.
+                long arrived = Math.min(sent + SOON.toNanos(), call.span().until());
+                stays.add(new Stay(call, new Span(arrived, Math.max(arrived, waitEnd))));
             }
         }
         return stays;
