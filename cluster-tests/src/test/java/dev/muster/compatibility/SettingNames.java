@@ -42,6 +42,7 @@ final class SettingNames {
                 .forEach(file -> addMatches(
                         names, program + ": ", VARIABLE_IN_CLASS, new String(file, StandardCharsets.ISO_8859_1))));
         addVariablesOfReader(names);
+        addVariablesOfJobs(names);
         for (String preset : List.of("local", "lan", "wan")) {
             addDefaults(names, preset);
         }
@@ -57,6 +58,16 @@ final class SettingNames {
                 addMatches(names, "muster server: ", VARIABLE_IN_CLASS, new String(file, StandardCharsets.ISO_8859_1));
             }
         });
+    }
+
+    /** From release 0.5.0 on, the jobs of {@code muster lock} are in a module of their own. */
+    private static void addVariablesOfJobs(Set<String> names) {
+        if (SettingNames.class.getResource("/dev/muster/host/job/Job.class") != null) {
+            for (byte[] file : ClassFiles.contents(Reflection.type("dev.muster.host.job.Job"))
+                    .values()) {
+                addMatches(names, "muster: ", VARIABLE_IN_CLASS, new String(file, StandardCharsets.ISO_8859_1));
+            }
+        }
     }
 
     private static void addDefaults(Set<String> names, String preset) {
