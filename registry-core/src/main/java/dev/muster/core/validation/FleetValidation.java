@@ -101,7 +101,7 @@ public final class FleetValidation {
     private static void search(String contains, List<Condition> conditions, FleetOrder order) {
         TextRules.checkText("contains", contains, MAX_SEARCH_CHARS);
         if (conditions.contains(Condition.UNRECOGNIZED) || conditions.contains(Condition.CONDITION_UNSPECIFIED)) {
-            throw Rejection.invalid("conditions", "unknown", "down, degraded or healthy");
+            throw Rejection.invalid("conditions", "unknown", "down, degraded, maintenance or healthy");
         }
         if (order == FleetOrder.UNRECOGNIZED) {
             throw Rejection.invalid("order", "unknown", "worst or name");

@@ -187,7 +187,8 @@ public final class GrpcFleetAdmin implements FleetAdmin {
                 switch (condition) {
                     case CONDITION_DOWN -> Condition.DOWN;
                     case CONDITION_HEALTHY -> Condition.HEALTHY;
-                    case CONDITION_DEGRADED, CONDITION_UNSPECIFIED, UNRECOGNIZED -> Condition.DEGRADED;
+                    case CONDITION_DEGRADED, CONDITION_MAINTENANCE, CONDITION_UNSPECIFIED, UNRECOGNIZED ->
+                        Condition.DEGRADED;
                 },
                 counts.getInstances(),
                 counts.getServing(),
