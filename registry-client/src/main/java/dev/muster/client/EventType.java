@@ -74,5 +74,9 @@ public enum EventType {
     /** Somebody knows that an instance is lost, so it no longer counts as a loss. */
     LOSS_ACKNOWLEDGED,
     /** An operator or the leader changed the memory quota. */
-    QUOTA_CHANGED
+    QUOTA_CHANGED,
+    /** Maintenance was started or changed. An {@link #INSTANCE_UPDATED} follows for each instance that it takes out of service. */
+    MAINTENANCE_STARTED,
+    /** A caller has ended maintenance, or its time was over. */
+    MAINTENANCE_ENDED
 }

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,17 +18,26 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable: each method that takes a value returns a modified copy.
  */
 public final class InstanceUpdate {
-    private static final InstanceUpdate NONE = new InstanceUpdate(null, null, null);
+    private static final InstanceUpdate NONE = new InstanceUpdate(null, false, null, null, Set.of());
+    private static final String RESERVED_PREFIX = "muster.";
 
     private final @Nullable InstanceStatus status;
+    private final boolean drain;
     private final @Nullable Integer weight;
     private final @Nullable Map<String, String> metadata;
+    private final Set<String> removed;
 
     private InstanceUpdate(
-            @Nullable InstanceStatus status, @Nullable Integer weight, @Nullable Map<String, String> metadata) {
+            @Nullable InstanceStatus status,
+            boolean drain,
+            @Nullable Integer weight,
+            @Nullable Map<String, String> metadata,
+            Set<String> removed) {
         this.status = status;
+        this.drain = drain;
         this.weight = weight;
         this.metadata = metadata;
+        this.removed = removed;
     }
 
     /** Returns an update that changes nothing. */
@@ -34,7 +47,16 @@ public final class InstanceUpdate {
 
     /** Returns a copy that also changes the status. */
     public InstanceUpdate status(InstanceStatus newStatus) {
-        return new InstanceUpdate(Objects.requireNonNull(newStatus, "status"), weight, metadata);
+        return new InstanceUpdate(Objects.requireNonNull(newStatus, "status"), false, weight, metadata, removed);
+    }
+
+    /**
+     * Like {@code status(DRAINING)}, for an update that also has metadata and an {@linkplain Change.Update expected revision}. During
+     * {@linkplain MaintenanceAdmin maintenance}, the registry takes {@code DRAINING} in such an update for the status that the caller has
+     * read, and ignores it. With this method, the instance still drains after the maintenance. That combination needs feature level 5.
+     */
+    public InstanceUpdate drain() {
+        return new InstanceUpdate(InstanceStatus.DRAINING, true, weight, metadata, removed);
     }
 
     /**
@@ -43,17 +65,37 @@ public final class InstanceUpdate {
      * @throws IllegalArgumentException if the weight is out of range
      */
     public InstanceUpdate weight(int newWeight) {
-        return new InstanceUpdate(status, ServiceInstance.checkWeight(newWeight), metadata);
+        return new InstanceUpdate(status, drain, ServiceInstance.checkWeight(newWeight), metadata, removed);
     }
 
-    /** Returns a copy that also replaces all metadata. */
+    /**
+     * Returns a copy that also replaces the metadata. From feature level 5 on, entries that begin with {@code muster.}, such as a check,
+     * stay unless the update has an {@linkplain Change.Update expected revision}; {@link #removeMetadata} removes them.
+     */
     public InstanceUpdate metadata(Map<String, String> all) {
-        return new InstanceUpdate(status, weight, ServiceInstance.checkMetadata(all));
+        return new InstanceUpdate(status, drain, weight, ServiceInstance.checkMetadata(all), removed);
+    }
+
+    /**
+     * Returns a copy that also removes the metadata entries with these keys, also those that begin with {@code muster.}. Keys that the
+     * instance does not have are ignored. The registry accepts up to 64 keys, from feature level 5 on.
+     */
+    public InstanceUpdate removeMetadata(String... keys) {
+        Set<String> all = new TreeSet<>(removed);
+        for (String key : Objects.requireNonNull(keys, "keys")) {
+            all.add(Objects.requireNonNull(key, "metadata key"));
+        }
+        return new InstanceUpdate(status, drain, weight, metadata, Collections.unmodifiableSet(all));
     }
 
     /** Returns the new status; empty if the status does not change. */
     public Optional<InstanceStatus> status() {
         return Optional.ofNullable(status);
+    }
+
+    /** Returns whether {@link #drain} has set the status. */
+    public boolean isDrain() {
+        return drain;
     }
 
     /** Returns the new weight; empty if the weight does not change. */
@@ -66,28 +108,45 @@ public final class InstanceUpdate {
         return Optional.ofNullable(metadata);
     }
 
-    /** Returns a copy of the instance with this update applied. */
+    /** Returns the keys of the metadata entries to remove, in order. */
+    public Set<String> removedMetadata() {
+        return removed;
+    }
+
+    /**
+     * Returns a copy of the instance with this update applied. New metadata keeps the entries that begin with {@code muster.}, as in an
+     * update without an expected revision.
+     */
     public ServiceInstance applyTo(ServiceInstance instance) {
         ServiceInstance updated = status == null ? instance : instance.status(status);
         updated = weight == null ? updated : updated.weight(weight);
-        return metadata == null ? updated : updated.metadata(metadata);
+        Map<String, String> entries = new TreeMap<>(instance.metadata());
+        if (metadata != null) {
+            entries.keySet().removeIf(key -> !key.startsWith(RESERVED_PREFIX));
+            entries.putAll(metadata);
+        }
+        entries.keySet().removeAll(removed);
+        return updated.metadata(entries);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof InstanceUpdate that
                 && status == that.status
+                && drain == that.drain
                 && Objects.equals(weight, that.weight)
-                && Objects.equals(metadata, that.metadata);
+                && Objects.equals(metadata, that.metadata)
+                && removed.equals(that.removed);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(status, weight, metadata);
+        return Objects.hash(status, drain, weight, metadata, removed);
     }
 
     @Override
     public String toString() {
-        return "status=" + status + " weight=" + weight + " metadata=" + metadata;
+        return "status=" + status + " weight=" + weight + " metadata=" + metadata
+                + (removed.isEmpty() ? "" : " remove=" + removed) + (drain ? " drain" : "");
     }
 }

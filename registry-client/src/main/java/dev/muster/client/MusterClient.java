@@ -297,6 +297,11 @@ public interface MusterClient extends AutoCloseable {
         throw new UnsupportedOperationException("this implementation of MusterClient has no overview of the fleet");
     }
 
+    /** Returns the administration of maintenance, which takes hosts, services and instances out of service. */
+    default MaintenanceAdmin maintenance() {
+        throw new UnsupportedOperationException("this implementation of MusterClient has no maintenance");
+    }
+
     /** Returns the administration of locks: list them, and take them away. */
     default LockAdmin lockAdmin() {
         throw new UnsupportedOperationException("this implementation of MusterClient cannot manage locks");

@@ -17,6 +17,7 @@ import dev.muster.client.LockHolder;
 import dev.muster.client.LockRequest;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
+import dev.muster.client.MaintenanceAdmin;
 import dev.muster.client.Moment;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
@@ -30,6 +31,7 @@ import dev.muster.client.internal.admin.GrpcAccessAdmin;
 import dev.muster.client.internal.admin.GrpcBackups;
 import dev.muster.client.internal.admin.GrpcClusterAdmin;
 import dev.muster.client.internal.admin.GrpcFleetAdmin;
+import dev.muster.client.internal.admin.GrpcMaintenanceAdmin;
 import dev.muster.client.internal.connection.ChannelFactory;
 import dev.muster.client.internal.connection.ClusterSurvey;
 import dev.muster.client.internal.connection.ConnectionMonitor;
@@ -460,6 +462,12 @@ public final class GrpcClient implements MusterClient {
     public FleetAdmin fleet() {
         checkOpen();
         return new GrpcFleetAdmin(calls, blocking, options.namespace());
+    }
+
+    @Override
+    public MaintenanceAdmin maintenance() {
+        checkOpen();
+        return new GrpcMaintenanceAdmin(calls, blocking, options.namespace());
     }
 
     @Override

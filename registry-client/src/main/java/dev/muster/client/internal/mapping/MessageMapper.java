@@ -102,6 +102,11 @@ public final class MessageMapper {
         update.weight().ifPresent(request::setWeight);
         update.metadata()
                 .ifPresent(all -> request.setMetadata(Metadata.newBuilder().putAllEntries(all)));
+        request.addAllRemoveMetadata(update.removedMetadata());
+        // Clusters below feature level 5 refuse the field, so only the one request that is ambiguous without it has it.
+        if (update.isDrain() && request.hasMetadata() && change.expectedModifyRevision() != 0) {
+            request.setDrain(true);
+        }
         return request.build();
     }
 
@@ -153,6 +158,8 @@ public final class MessageMapper {
                     APPEND_EVENT,
                     CHANGE_ACCESS,
                     ACKNOWLEDGE_LOSSES,
+                    START_MAINTENANCE,
+                    END_MAINTENANCE,
                     LOOKUP,
                     LIST_SERVICES,
                     RESULT_NOT_SET ->

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Takes hosts, services and instances out of service. All readers see a covered instance as {@link InstanceStatus#DRAINING}, also if it is
+ * registered later. The namespaces {@code muster} and {@code locks} and the copies of a mirror are never covered.
+ *
+ * <p>To start or end maintenance of a host, the caller needs {@link Permission#OPERATE}; for a service or an instance,
+ * {@link Permission#REGISTER} on the service. Counts and lists cover the services that the caller may read.
+ *
+ * <p>All methods block, and throw a {@link MusterException} if they fail. Its reason is {@code UNSUPPORTED} if the cluster cannot have
+ * maintenance yet, which needs feature level 5. Thread-safe.
+ */
+public interface MaintenanceAdmin {
+    /**
+     * Starts maintenance that lasts until {@link #end}, or replaces the reason and the end of the one with the same scope. Returns when all
+     * covered instances drain. Safe to repeat, also after the fate {@code UNKNOWN}.
+     *
+     * @param reason a text for people, up to 256 characters
+     */
+    Maintenance start(MaintenanceScope scope, String reason);
+
+    /**
+     * Like {@link #start(MaintenanceScope, String)}, but the leader ends it after this time from now.
+     *
+     * @throws IllegalArgumentException if the duration is not between 1 s and 366 days
+     */
+    Maintenance start(MaintenanceScope scope, String reason, Duration duration);
+
+    /**
+     * Ends maintenance. Returns when each instance has its own status again, unless other maintenance covers it.
+     *
+     * @throws MusterException with the reason {@code NOT_FOUND} if there is no maintenance with exactly this scope. A repeated call gets
+     *     that reason too, if the one with the fate {@code UNKNOWN} was executed
+     */
+    void end(MaintenanceScope scope);
+
+    /** Returns all running maintenance, read linearizably; see {@link #list(Consistency)}. */
+    default List<Entry> list() {
+        return list(Consistency.LINEARIZABLE);
+    }
+
+    /** Returns all running maintenance: hosts first, then by namespace, service and id. Its pages may show different revisions. */
+    List<Entry> list(Consistency consistency);
+
+    /** Returns what {@link #start} would do now. Changes nothing. */
+    Preview preview(MaintenanceScope scope);
+
+    /**
+     * Running maintenance.
+     *
+     * @param maintenance its scope, reason and times
+     * @param instances the registered instances that it covers
+     * @param mayChange whether the caller may end it
+     */
+    record Entry(Maintenance maintenance, int instances, boolean mayChange) {}
+
+    /**
+     * The effect of maintenance.
+     *
+     * @param instances the registered instances that the scope covers
+     * @param services the number of their services
+     * @param emptied the first 100 services, as {@code namespace/service}, that get calls now and would have no instance left
+     * @param emptiedTotal the number of all such services
+     */
+    record Preview(int instances, int services, List<String> emptied, int emptiedTotal) {
+        /** Copies the list. */
+        public Preview {
+            emptied = List.copyOf(emptied);
+        }
+    }
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.admin;
+
+import dev.muster.client.Consistency;
+import dev.muster.client.Maintenance;
+import dev.muster.client.MaintenanceAdmin;
+import dev.muster.client.MaintenanceScope;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.connection.UnaryCalls;
+import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.v1.EndMaintenanceRequest;
+import dev.muster.v1.ListMaintenanceRequest;
+import dev.muster.v1.ListMaintenanceResponse;
+import dev.muster.v1.ListedMaintenance;
+import dev.muster.v1.MaintenanceGrpc;
+import dev.muster.v1.MaintenanceRecord;
+import dev.muster.v1.PreviewMaintenanceRequest;
+import dev.muster.v1.PreviewMaintenanceResponse;
+import dev.muster.v1.StartMaintenanceRequest;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Calls the service {@code Maintenance}. Thread-safe. */
+public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
+    private static final int PAGE_SIZE = 1_000;
+    private static final Duration SHORTEST = Duration.ofSeconds(1);
+    private static final Duration LONGEST = Duration.ofDays(366);
+
+    private final UnaryCalls calls;
+    private final BlockingCalls blocking;
+    private final String defaultNamespace;
+
+    public GrpcMaintenanceAdmin(UnaryCalls calls, BlockingCalls blocking, String defaultNamespace) {
+        this.calls = calls;
+        this.blocking = blocking;
+        this.defaultNamespace = defaultNamespace;
+    }
+
+    @Override
+    public Maintenance start(MaintenanceScope scope, String reason) {
+        return start(scope, reason, 0);
+    }
+
+    @Override
+    public Maintenance start(MaintenanceScope scope, String reason, Duration duration) {
+        // The registry would take less than a millisecond for no end.
+        if (Objects.requireNonNull(duration, "duration").compareTo(SHORTEST) < 0 || duration.compareTo(LONGEST) > 0) {
+            throw new IllegalArgumentException("duration: " + duration + " (expected: 1 s to 366 days)");
+        }
+        return start(scope, reason, duration.toMillis());
+    }
+
+    private Maintenance start(MaintenanceScope scope, String reason, long durationMillis) {
+        StartMaintenanceRequest request = StartMaintenanceRequest.newBuilder()
+                .setScope(message(scope))
+                .setReason(Objects.requireNonNull(reason, "reason"))
+                .setDurationMillis(durationMillis)
+                .build();
+        return maintenance(write(MaintenanceGrpc.getStartMethod(), request).getMaintenance());
+    }
+
+    @Override
+    public void end(MaintenanceScope scope) {
+        write(
+                MaintenanceGrpc.getEndMethod(),
+                EndMaintenanceRequest.newBuilder().setScope(message(scope)).build());
+    }
+
+    @Override
+    public List<Entry> list(Consistency consistency) {
+        ListMaintenanceRequest.Builder request = ListMaintenanceRequest.newBuilder()
+                .setPageSize(PAGE_SIZE)
+                .setRead(MessageMapper.read(Objects.requireNonNull(consistency, "consistency")));
+        List<Entry> entries = new ArrayList<>();
+        do {
+            ListMaintenanceResponse page = read(MaintenanceGrpc.getListMethod(), request.build());
+            for (ListedMaintenance listed : page.getEntriesList()) {
+                entries.add(
+                        new Entry(maintenance(listed.getMaintenance()), listed.getInstances(), listed.getMayChange()));
+            }
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+        return List.copyOf(entries);
+    }
+
+    @Override
+    public Preview preview(MaintenanceScope scope) {
+        PreviewMaintenanceResponse response = read(
+                MaintenanceGrpc.getPreviewMethod(),
+                PreviewMaintenanceRequest.newBuilder()
+                        .setScope(message(scope))
+                        .setRead(MessageMapper.read(Consistency.LINEARIZABLE))
+                        .build());
+        return new Preview(
+                response.getInstances(), response.getServices(), response.getEmptiedList(), response.getEmptiedTotal());
+    }
+
+    private <Q, R> R read(MethodDescriptor<Q, R> method, Q request) {
+        try {
+            return blocking.awaitRead(calls.read(method, request));
+        } catch (MusterException e) {
+            throw withAdvice(e);
+        }
+    }
+
+    private <Q, R> R write(MethodDescriptor<Q, R> method, Q request) {
+        try {
+            return blocking.await(calls.write(method, request));
+        } catch (MusterException e) {
+            throw withAdvice(e);
+        }
+    }
+
+    /** An older node only says that it lacks the method. */
+    private static MusterException withAdvice(MusterException failure) {
+        if (failure.reason() != Reason.UNSUPPORTED) {
+            return failure;
+        }
+        return new MusterException(
+                Reason.UNSUPPORTED,
+                failure.fate(),
+                "maintenance needs feature level 5, which is not active: when all nodes run release 0.5.0 or newer, use"
+                        + " 'muster upgrade finish'",
+                0,
+                failure);
+    }
+
+    private dev.muster.v1.MaintenanceScope message(MaintenanceScope scope) {
+        Objects.requireNonNull(scope, "scope");
+        boolean ownNamespace = scope.namespace().isEmpty() && !scope.service().isEmpty();
+        return dev.muster.v1.MaintenanceScope.newBuilder()
+                .setHost(scope.host())
+                .setNamespace(ownNamespace ? defaultNamespace : scope.namespace())
+                .setService(scope.service())
+                .setId(scope.id())
+                .build();
+    }
+
+    private static Maintenance maintenance(MaintenanceRecord message) {
+        dev.muster.v1.MaintenanceScope scope = message.getScope();
+        return new Maintenance(
+                new MaintenanceScope(scope.getHost(), scope.getNamespace(), scope.getService(), scope.getId()),
+                message.getReason(),
+                message.getActor(),
+                Instant.ofEpochMilli(message.getStartMillis()),
+                message.getEndMillis() == 0
+                        ? Optional.empty()
+                        : Optional.of(Instant.ofEpochMilli(message.getEndMillis())));
+    }
+}
