@@ -100,6 +100,22 @@ public final class Limits {
      */
     public static final int MAX_EVICTIONS_PER_COMMAND = 4 * MAX_REMOVALS_PER_COMMAND;
 
+    /** Maximum number of hosts, services and instances with maintenance of their own. */
+    public static final int MAX_MAINTENANCES = 10_000;
+
+    /** Maximum length of the reason for maintenance. */
+    public static final int MAX_REASON_CHARS = 256;
+
+    public static final long MIN_MAINTENANCE_MILLIS = 1_000;
+
+    public static final long MAX_MAINTENANCE_MILLIS = 366 * 86_400_000L;
+
+    /** Maximum number of instances that one command changes for maintenance. This limits the command to a few milliseconds. */
+    public static final int MAX_MAINTENANCE_CHANGES = 250;
+
+    /** Maximum number of instances that it examines. */
+    public static final int MAX_MAINTENANCE_CANDIDATES = 5_000;
+
     /** Maximum number of leases in one keep-alive. */
     public static final int MAX_LEASES_PER_KEEP_ALIVE = 10_000;
 

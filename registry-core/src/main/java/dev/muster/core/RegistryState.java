@@ -11,6 +11,7 @@ import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.lease.Leases;
 import dev.muster.core.lock.LockHolds;
+import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Sessions;
 import dev.muster.internal.v1.Settings;
@@ -44,6 +45,7 @@ public final class RegistryState {
     private final AccessControl access;
     private final KeyedResults results;
     private final LockHolds locks;
+    private final Maintenances maintenance;
     private final Quota quota;
     private final long chain;
     private final StateHash stateHash;
@@ -64,6 +66,7 @@ public final class RegistryState {
         this.access = builder.access;
         this.results = builder.results;
         this.locks = builder.locks;
+        this.maintenance = builder.maintenance;
         this.quota = builder.quota;
         this.chain = builder.chain;
         this.stateHash = builder.createsRevision ? StateHash.of(this) : builder.stateHash;
@@ -173,13 +176,17 @@ public final class RegistryState {
         return locks;
     }
 
+    public Maintenances maintenance() {
+        return maintenance;
+    }
+
     public Quota quota() {
         return quota;
     }
 
     /** The heap that counts against the {@link Quota}: all but events and tombstones. An estimate that is equal on all nodes. */
     public long usedBytes() {
-        return usedBytes(catalog, leases, sessions, keyspaces, pairs, access, results, locks);
+        return usedBytes(catalog, leases, sessions, keyspaces, pairs, access, results, locks, maintenance);
     }
 
     public static long usedBytes(
@@ -190,7 +197,8 @@ public final class RegistryState {
             OpenPairs pairs,
             AccessControl access,
             KeyedResults results,
-            LockHolds locks) {
+            LockHolds locks,
+            Maintenances maintenance) {
         return catalog.heapBytes()
                 + leases.heapBytes()
                 + sessions.heapBytes()
@@ -198,7 +206,8 @@ public final class RegistryState {
                 + pairs.heapBytes()
                 + access.heapBytes()
                 + results.heapBytes()
-                + locks.heapBytes();
+                + locks.heapBytes()
+                + maintenance.heapBytes();
     }
 
     /** An upper bound for the heap of the whole state. */
@@ -220,7 +229,7 @@ public final class RegistryState {
     }
 
     /**
-     * The hash of the current content. Keyspaces, open pairs, access control, locks, the quota and the results of requests with a key are
+     * The hash of the current content. Keyspaces, open pairs, access control, locks, the quota, maintenance and the results of requests with a key are
      * included only if there are any, so that a state without them has the same hash as before these features existed.
      */
     public long contentHash() {
@@ -230,7 +239,8 @@ public final class RegistryState {
         long withAccess = access.isEmpty() ? withPairs : Fingerprint.mix(withPairs, access.fingerprint());
         long withResults = results.size() == 0 ? withAccess : Fingerprint.mix(withAccess, results.fingerprint());
         long withLocks = locks.isEmpty() ? withResults : Fingerprint.mix(withResults, locks.fingerprint());
-        return quota.isNone() ? withLocks : Fingerprint.mix(withLocks, quota.fingerprint());
+        long withQuota = quota.isNone() ? withLocks : Fingerprint.mix(withLocks, quota.fingerprint());
+        return maintenance.isEmpty() ? withQuota : Fingerprint.mix(withQuota, maintenance.fingerprint());
     }
 
     private long baseHash() {
@@ -283,6 +293,7 @@ public final class RegistryState {
         private AccessControl access = AccessControl.empty();
         private KeyedResults results = KeyedResults.empty();
         private LockHolds locks = LockHolds.empty();
+        private Maintenances maintenance = Maintenances.empty();
         private Quota quota = Quota.NONE;
         private long chain;
         private StateHash stateHash = StateHash.of(0);
@@ -306,6 +317,7 @@ public final class RegistryState {
             this.access = state.access;
             this.results = state.results;
             this.locks = state.locks;
+            this.maintenance = state.maintenance;
             this.quota = state.quota;
             this.chain = state.chain;
             this.stateHash = state.stateHash;
@@ -380,6 +392,11 @@ public final class RegistryState {
 
         public Builder locks(LockHolds locks) {
             this.locks = locks;
+            return this;
+        }
+
+        public Builder maintenance(Maintenances maintenance) {
+            this.maintenance = maintenance;
             return this;
         }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core;
 
+import com.google.protobuf.TextFormat;
 import dev.muster.core.apply.Outcome;
 import dev.muster.core.apply.Registry;
 import dev.muster.core.catalog.InstanceRecord;
@@ -117,6 +118,9 @@ final class Transcript {
             case ACKNOWLEDGE_LOSSES ->
                 responseRevision(result.getAcknowledgeLosses().getHeader()) + ", skipped "
                         + result.getAcknowledgeLosses().getSkipped();
+            case START_MAINTENANCE ->
+                responseRevision(result.getStartMaintenance().getHeader());
+            case END_MAINTENANCE -> responseRevision(result.getEndMaintenance().getHeader());
             case CHANGE_ACCESS -> responseRevision(result.getChangeAccess().getHeader());
             case RESULT_NOT_SET -> "";
             case ERROR, LOOKUP, LIST_SERVICES -> throw new IllegalArgumentException("no answer to a write: " + result);
@@ -161,6 +165,7 @@ final class Transcript {
             output.append(pair.getBefore() == 0 ? "" : " since " + pair.getBefore());
         }
         output.append(event.getKind().isEmpty() ? "" : " " + event.getKind());
+        output.append(event.hasMaintenance() && event.hasKey() ? " in maintenance" : "");
         output.append(" by ")
                 .append(event.getActor())
                 .append(": ")
@@ -256,6 +261,14 @@ final class Transcript {
                     .append(key)
                     .append('=')
                     .append(instance.getMetadataMap().get(key));
+        }
+        if (instance.hasOverrides()) {
+            output.append(" {")
+                    .append(TextFormat.printer()
+                            .emittingSingleLine(true)
+                            .printToString(instance.getOverrides())
+                            .trim())
+                    .append('}');
         }
         output.append('\n');
     }

@@ -3,6 +3,7 @@ package dev.muster.core;
 
 import com.google.protobuf.ByteString;
 import dev.muster.core.catalog.Registrations;
+import dev.muster.internal.v1.AdvanceMaintenance;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.CountDownLock;
@@ -29,10 +30,12 @@ import dev.muster.v1.CloseSessionRequest;
 import dev.muster.v1.CreateKeyspaceRequest;
 import dev.muster.v1.Credential;
 import dev.muster.v1.DeregisterRequest;
+import dev.muster.v1.EndMaintenanceRequest;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.GrantLeaseRequest;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
+import dev.muster.v1.MaintenanceScope;
 import dev.muster.v1.Metadata;
 import dev.muster.v1.NextKeySetRequest;
 import dev.muster.v1.Number;
@@ -49,6 +52,7 @@ import dev.muster.v1.ResumeKeyspaceRequest;
 import dev.muster.v1.ReturnKeysRequest;
 import dev.muster.v1.RevokeLeaseRequest;
 import dev.muster.v1.RevokeLockRequest;
+import dev.muster.v1.StartMaintenanceRequest;
 import dev.muster.v1.Status;
 import dev.muster.v1.UpdateRequest;
 import java.math.BigInteger;
@@ -70,6 +74,8 @@ import java.util.Map;
  *   open name ttl=10000 gen=1            close                report node-2 its disk is slow
  *   append deployed release 7 about=web/a
  *   level 1                              barrier                   sweep
+ *   maintain host=h1 reason=patch for=2h     end-maintenance service=team/web id=a     advance
+ *   update web/a remove=k,muster.check drain=true
  *   quota 1048576 source=OPERATOR
  *   keyspace invoice width=32 start=1 max=9   next invoice 5   return invoice 4 5   resume-keys invoice 100
  *   role payments register:default/pay* read:*&#47;*    delete-role payments
@@ -202,11 +208,29 @@ public final class TranscriptLanguage {
                         .setName(words.get(1))
                         .setIncarnation(id(2))
                         .setRemainingMillis((int) id(3)));
+            case "maintain" ->
+                command.setStartMaintenance(StartMaintenanceRequest.newBuilder()
+                        .setScope(scope())
+                        .setReason(option("reason", ""))
+                        .setDurationMillis(millis(option("for", "0s"))));
+            case "end-maintenance" ->
+                command.setEndMaintenance(EndMaintenanceRequest.newBuilder().setScope(scope()));
+            case "advance" -> command.setAdvanceMaintenance(AdvanceMaintenance.getDefaultInstance());
             case "barrier" -> command.setBarrier(Barrier.getDefaultInstance());
             default -> throw new IllegalArgumentException("no command: " + verb);
         }
         stampAndSession(command);
         return command.build();
+    }
+
+    private MaintenanceScope scope() {
+        String[] service = option("service", "").split("/", -1);
+        return MaintenanceScope.newBuilder()
+                .setHost(option("host", ""))
+                .setNamespace(service.length == 2 ? service[0] : "")
+                .setService(service[service.length - 1])
+                .setId(option("id", ""))
+                .build();
     }
 
     private AcquireLockRequest acquire() {
@@ -316,6 +340,12 @@ public final class TranscriptLanguage {
         }
         if (options.containsKey("weight")) {
             update.setWeight((int) number("weight", 0));
+        }
+        if (options.containsKey("remove")) {
+            update.addAllRemoveMetadata(List.of(option("remove", "").split(",", -1)));
+        }
+        if (options.containsKey("drain")) {
+            update.setDrain(Boolean.parseBoolean(option("drain", "")));
         }
         Map<String, String> metadata = metadata();
         if (!metadata.isEmpty()) {

@@ -10,17 +10,22 @@ import java.util.function.Function;
  * The definition of a type of request. It applies to the request in an RPC and in a session. Immutable.
  *
  * @param type the default instance of the request
- * @param permission what the caller needs
+ * @param permissionFor returns what the caller needs
  * @param resources returns what the request accesses. If this is empty, the caller needs the permission for any resource,
  *     and a result with several resources contains only those that the caller may access.
  * @param leaderOnly whether only the leader can execute the request; other nodes forward it
  */
 public record RequestDefinition<Q extends Message>(
-        Q type, Permission permission, Function<Q, List<Resource>> resources, boolean leaderOnly) {
+        Q type, Function<Q, Permission> permissionFor, Function<Q, List<Resource>> resources, boolean leaderOnly) {
+
+    /** What the caller needs for the request without any fields. */
+    public Permission permission() {
+        return permissionFor.apply(type);
+    }
 
     static <Q extends Message> RequestDefinition<Q> onLeader(
             Q type, Permission permission, Function<Q, List<Resource>> resources) {
-        return new RequestDefinition<>(type, permission, resources, true);
+        return new RequestDefinition<>(type, request -> permission, resources, true);
     }
 
     static <Q extends Message> RequestDefinition<Q> onLeader(Q type, Permission permission) {
@@ -29,7 +34,7 @@ public record RequestDefinition<Q extends Message>(
 
     static <Q extends Message> RequestDefinition<Q> onAnyNode(
             Q type, Permission permission, Function<Q, List<Resource>> resources) {
-        return new RequestDefinition<>(type, permission, resources, false);
+        return new RequestDefinition<>(type, request -> permission, resources, false);
     }
 
     static <Q extends Message> RequestDefinition<Q> onAnyNode(Q type, Permission permission) {

@@ -6,6 +6,7 @@ import static dev.muster.core.access.RequestDefinition.onLeader;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import dev.muster.core.catalog.InstanceReader;
 import dev.muster.core.catalog.InstanceValues;
 import dev.muster.core.name.ServiceName;
@@ -29,6 +30,7 @@ import dev.muster.v1.CloseSessionRequest;
 import dev.muster.v1.ConfirmRequest;
 import dev.muster.v1.CreateKeyspaceRequest;
 import dev.muster.v1.DeregisterRequest;
+import dev.muster.v1.EndMaintenanceRequest;
 import dev.muster.v1.FollowBackupRequest;
 import dev.muster.v1.GetQuotaRequest;
 import dev.muster.v1.GrantLeaseRequest;
@@ -45,11 +47,14 @@ import dev.muster.v1.ListKeyspacesRequest;
 import dev.muster.v1.ListLanesRequest;
 import dev.muster.v1.ListLocksRequest;
 import dev.muster.v1.ListLossesRequest;
+import dev.muster.v1.ListMaintenanceRequest;
 import dev.muster.v1.ListServicesRequest;
 import dev.muster.v1.LookupRequest;
+import dev.muster.v1.MaintenanceScope;
 import dev.muster.v1.MembersRequest;
 import dev.muster.v1.NextKeySetRequest;
 import dev.muster.v1.Permission;
+import dev.muster.v1.PreviewMaintenanceRequest;
 import dev.muster.v1.RaiseFeatureLevelRequest;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.ReleaseLockRequest;
@@ -61,6 +66,7 @@ import dev.muster.v1.RevokeLeaseRequest;
 import dev.muster.v1.RevokeLockRequest;
 import dev.muster.v1.SaveBackupRequest;
 import dev.muster.v1.SetQuotaRequest;
+import dev.muster.v1.StartMaintenanceRequest;
 import dev.muster.v1.StateHashRequest;
 import dev.muster.v1.StatusRequest;
 import dev.muster.v1.SummarizeFleetRequest;
@@ -73,6 +79,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The definitions of all requests of the client port, by type. A command in the log contains the same message, except that
@@ -116,6 +123,13 @@ public final class RequestDefinitions {
                     AcknowledgeLossesRequest.getDefaultInstance(),
                     Permission.PERMISSION_REGISTER,
                     RequestDefinitions::lostServices),
+            maintenance(StartMaintenanceRequest.getDefaultInstance(), StartMaintenanceRequest::getScope),
+            maintenance(EndMaintenanceRequest.getDefaultInstance(), EndMaintenanceRequest::getScope),
+            onAnyNode(ListMaintenanceRequest.getDefaultInstance(), Permission.PERMISSION_READ),
+            onAnyNode(
+                    PreviewMaintenanceRequest.getDefaultInstance(),
+                    Permission.PERMISSION_READ,
+                    request -> service(request.getScope())),
             onLeader(GrantLeaseRequest.getDefaultInstance(), Permission.PERMISSION_REGISTER),
             onLeader(KeepAliveRequest.getDefaultInstance(), Permission.PERMISSION_REGISTER),
             onLeader(RevokeLeaseRequest.getDefaultInstance(), Permission.PERMISSION_REGISTER),
@@ -206,6 +220,23 @@ public final class RequestDefinitions {
             byType.put(definition.type().getDescriptorForType().getFullName(), definition);
         }
         return byType;
+    }
+
+    /** A host has instances of any service, so its maintenance is for operators. */
+    private static <Q extends Message> RequestDefinition<Q> maintenance(Q type, Function<Q, MaintenanceScope> scope) {
+        return new RequestDefinition<>(
+                type,
+                request -> scope.apply(request).getService().isEmpty()
+                        ? Permission.PERMISSION_OPERATE
+                        : Permission.PERMISSION_REGISTER,
+                request -> service(scope.apply(request)),
+                true);
+    }
+
+    private static List<Resource> service(MaintenanceScope scope) {
+        return scope.getService().isEmpty()
+                ? List.of()
+                : List.of(Resource.service(scope.getNamespace(), scope.getService()));
     }
 
     private static List<Resource> service(InstanceKey key) {

@@ -32,7 +32,7 @@ public final class AccessGate {
     @SuppressWarnings("unchecked")
     private static <Q extends Message> void check(
             AccessControl access, String identity, RequestDefinition<Q> definition, Message request) {
-        Permission permission = definition.permission();
+        Permission permission = definition.permissionFor().apply((Q) request);
         List<Resource> resources = definition.resources().apply((Q) request);
         if (resources.isEmpty() && !access.allowsAny(identity, permission)) {
             throw denied(identity, permission, "");

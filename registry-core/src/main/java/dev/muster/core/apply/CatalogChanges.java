@@ -6,6 +6,7 @@ import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.catalog.Tombstone;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.lease.Lease;
@@ -54,10 +55,9 @@ final class CatalogChanges {
         InstanceName key = InstanceName.of(request.getKey());
         InstanceRecord current = requireInstance(draft, key, 0);
         checkRevision(key, current, request.getModifyRevision());
-        Instance before = current.toInstance();
-        Instance after = before.toBuilder().setStatus(Status.STATUS_DOWN).build();
-        String cause = "its check had no heartbeat in " + request.getTtlMillis() + " ms";
-        replaceIfDifferent(draft, key, current, before, after, cause);
+        LayeredInstance next = LayeredInstance.of(current);
+        next.setOwnStatus(Status.STATUS_DOWN);
+        replace(draft, current, next, "its check had no heartbeat in " + request.getTtlMillis() + " ms");
         return CommandResult.EMPTY;
     }
 
@@ -114,12 +114,13 @@ final class CatalogChanges {
             checkLimits(draft, service);
             long incarnation = request.getSupersedes() == 0
                     ? registerNewIncarnation(draft, key, normalized, lease, null)
-                    : restoreIncarnation(draft, key, normalized, lease, request.getSupersedes());
+                    : restoreIncarnation(
+                            draft, key, normalized, lease, request.getSupersedes(), tombstone(service, key));
             KeeperEvents.instanceRegistered(draft, key, incarnation, lease, tombstone(service, key));
             return incarnation;
         }
         return request.getSupersedes() == current.incarnation()
-                ? registerAgain(draft, key, normalized, lease, current)
+                ? registerAgain(draft, normalized, lease, current)
                 : registerNewIncarnation(draft, key, normalized, lease, current);
     }
 
@@ -147,7 +148,11 @@ final class CatalogChanges {
     private static long registerNewIncarnation(
             Draft draft, InstanceName key, byte[] normalized, long lease, @Nullable InstanceRecord replaced) {
         long revision = draft.nextRevision();
-        InstanceRecord record = newRecord(draft, key, normalized, lease, revision);
+        Instance earlier = replaced != null && replaced.isOverridden() ? replaced.toInstance() : null;
+        InstanceRecord record = withLayers(
+                draft,
+                newRecord(draft, key, normalized, lease, revision),
+                earlier != null && earlier.getOverrides().getRestored() ? earlier : null);
         UndoRecord undo = draft.undoRecord(key, replaced);
         draft.catalog = draft.catalog.with(record);
         if (replaced == null) {
@@ -184,12 +189,34 @@ final class CatalogChanges {
      * the old incarnation.
      */
     private static long restoreIncarnation(
-            Draft draft, InstanceName key, byte[] normalized, long lease, long incarnation) {
-        InstanceRecord record = newRecord(draft, key, normalized, lease, incarnation);
+            Draft draft,
+            InstanceName key,
+            byte[] normalized,
+            long lease,
+            long incarnation,
+            @Nullable Tombstone removed) {
+        boolean isKept = removed != null
+                && removed.incarnation() == incarnation
+                && !removed.overridden().isEmpty();
+        Instance earlier = removed != null && isKept
+                ? RequestedInstance.parse(removed.overridden().toByteArray())
+                : null;
+        InstanceRecord record = withLayers(draft, newRecord(draft, key, normalized, lease, incarnation), earlier);
         UndoRecord undo = draft.undoRecord(key, null);
         draft.catalog = draft.catalog.with(record);
         draft.emit(EventType.EVENT_TYPE_INSTANCE_REGISTERED, "registered again by the same process", key, record, undo);
         return incarnation;
+    }
+
+    /** Applies maintenance, and the values that others had set in an earlier registration of the same process. */
+    private static InstanceRecord withLayers(Draft draft, InstanceRecord plain, @Nullable Instance earlier) {
+        if (earlier == null && draft.maintenance.covering(plain) == null) {
+            return plain;
+        }
+        LayeredInstance layers = earlier == null
+                ? LayeredInstance.of(plain)
+                : new LayeredInstance(earlier).registeredAgain(plain.toInstance());
+        return InstanceRecord.of(plain.key(), layers.build(draft, plain.key()));
     }
 
     /** Returns the record for a new incarnation without a lease. The caller adds it to the catalog. */
@@ -217,8 +244,7 @@ final class CatalogChanges {
     }
 
     /** Registers the current incarnation again. Without a difference to the registered data nothing changes. */
-    private static long registerAgain(
-            Draft draft, InstanceName key, byte[] normalized, long lease, InstanceRecord current) {
+    private static long registerAgain(Draft draft, byte[] normalized, long lease, InstanceRecord current) {
         Instance before = current.toInstance();
         Instance again = RequestedInstance.parse(normalized).toBuilder()
                 .setLease(lease)
@@ -227,7 +253,7 @@ final class CatalogChanges {
                 .setModifyRevision(before.getModifyRevision())
                 .setRegisteredAtMillis(before.getRegisteredAtMillis())
                 .build();
-        replaceIfDifferent(draft, key, current, before, again, "registered again with other data");
+        replace(draft, current, InstanceUpdates.registerAgain(current, again), "registered again with other data");
         return current.incarnation();
     }
 
@@ -255,18 +281,7 @@ final class CatalogChanges {
         if (request.getExpectedModifyRevision() != 0) {
             checkRevision(key, current, request.getExpectedModifyRevision());
         }
-        Instance before = current.toInstance();
-        Instance.Builder after = before.toBuilder();
-        if (request.hasStatus()) {
-            after.setStatus(request.getStatus());
-        }
-        if (request.hasWeight()) {
-            after.setWeight(request.getWeight());
-        }
-        if (request.hasMetadata()) {
-            after.clearMetadata().putAllMetadata(request.getMetadata().getEntriesMap());
-        }
-        replaceIfDifferent(draft, key, current, before, after.build(), "updated");
+        replace(draft, current, InstanceUpdates.update(draft, current, request), "updated");
         return current.incarnation();
     }
 
@@ -287,15 +302,26 @@ final class CatalogChanges {
         return current;
     }
 
-    private static void replaceIfDifferent(
-            Draft draft, InstanceName key, InstanceRecord current, Instance before, Instance after, String cause) {
+    /** Replaces the instance, unless nothing differs. */
+    static void replace(Draft draft, InstanceRecord current, LayeredInstance next, String cause) {
+        InstanceName key = current.key();
+        Instance before = current.toInstance();
+        Instance after = next.build(draft, key);
         if (!after.equals(before)) {
             UndoRecord undo = draft.undoRecord(key, current);
             InstanceRecord changed = InstanceRecord.of(
                     current.key(),
                     after.toBuilder().setModifyRevision(draft.nextRevision()).build());
             draft.catalog = draft.catalog.with(changed);
-            draft.emit(EventType.EVENT_TYPE_INSTANCE_UPDATED, cause, key, changed, undo);
+            boolean lostCheck = draft.rules().hasOverrides()
+                    && before.containsMetadata(SystemMetadata.CHECK)
+                    && !after.containsMetadata(SystemMetadata.CHECK);
+            draft.emit(
+                    EventType.EVENT_TYPE_INSTANCE_UPDATED,
+                    lostCheck ? cause + "; its check was removed" : cause,
+                    key,
+                    changed,
+                    undo);
         }
     }
 

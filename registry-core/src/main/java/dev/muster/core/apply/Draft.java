@@ -16,6 +16,7 @@ import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.lease.Leases;
 import dev.muster.core.lock.LockHolds;
+import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Session;
@@ -55,6 +56,7 @@ final class Draft {
     AccessControl access;
     KeyedResults results;
     LockHolds locks;
+    Maintenances maintenance;
     Quota quota;
 
     private final RegistryState base;
@@ -87,6 +89,7 @@ final class Draft {
         this.access = base.access();
         this.results = base.results();
         this.locks = base.locks();
+        this.maintenance = base.maintenance();
         this.quota = base.quota();
         this.admittedSessions = base.sessions();
         this.next = base.toBuilder();
@@ -124,7 +127,8 @@ final class Draft {
 
     /** The use of the quota with the changes so far. */
     long usedBytes() {
-        return RegistryState.usedBytes(catalog, leases, sessions, keyspaces, pairs, access, results, locks);
+        return RegistryState.usedBytes(
+                catalog, leases, sessions, keyspaces, pairs, access, results, locks, maintenance);
     }
 
     /** The registry's clock after the stamp of this command was applied. */
@@ -189,6 +193,7 @@ final class Draft {
         access = base.access();
         results = base.results();
         locks = base.locks();
+        maintenance = base.maintenance();
         quota = base.quota();
         changedWithoutEvent = false;
         next = base.toBuilder();
@@ -221,16 +226,20 @@ final class Draft {
         next.featureLevel(level);
     }
 
+    /** The caller, or the node if the registry itself has created the command. */
+    String actor() {
+        String principal = command.getStamp().getPrincipal();
+        return principal.isEmpty() ? command.getStamp().getNode() : principal;
+    }
+
     /** Emits an event of this command. The caller sets the fields about the changed object. */
     EventDraft emit(EventType type, String cause) {
-        String principal = command.getStamp().getPrincipal();
-        EventDraft event = new EventDraft(
-                type, cause, principal.isEmpty() ? command.getStamp().getNode() : principal, command.getSession());
+        EventDraft event = new EventDraft(type, cause, actor(), command.getSession());
         events.add(event);
         return event;
     }
 
-    /** Makes a new revision without an event. Only grants and releases of locks beyond their budget do that. */
+    /** Makes a new revision without an event. Only locks beyond their budget and sweeps of maintenance do that. */
     void changeWithoutEvent() {
         changedWithoutEvent = true;
     }
@@ -355,6 +364,7 @@ final class Draft {
                 .keyspaces(keyspaces)
                 .pairs(pairs)
                 .access(access)
+                .maintenance(maintenance)
                 .quota(quota)
                 .events(ring)
                 .build();

@@ -8,6 +8,7 @@ import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.Failover;
 import dev.muster.v1.InstanceKey;
+import dev.muster.v1.MaintenanceRecord;
 import dev.muster.v1.NumberRange;
 import dev.muster.v1.Pair;
 import dev.muster.v1.Status;
@@ -33,6 +34,7 @@ final class EventDraft {
     private @Nullable UndoRecord past;
     private @Nullable Failover failover;
     private @Nullable Pair pair;
+    private @Nullable MaintenanceRecord maintenance;
 
     EventDraft(EventType type, String cause, String actor, long session) {
         this.type = type;
@@ -101,6 +103,11 @@ final class EventDraft {
         return this;
     }
 
+    EventDraft setMaintenance(@Nullable MaintenanceRecord maintenance) {
+        this.maintenance = maintenance;
+        return this;
+    }
+
     EventDraft setPair(Pair pair) {
         this.pair = pair;
         return this;
@@ -109,6 +116,7 @@ final class EventDraft {
     /** Encodes the event at its position in the event log. */
     EventRecord toRecord(long sequence, long revision, long timeMillis, WireWriter out) {
         out.clear();
+        out.message(Event.MAINTENANCE_FIELD_NUMBER, maintenance);
         out.message(Event.PAIR_FIELD_NUMBER, pair);
         out.message(Event.FAILOVER_FIELD_NUMBER, failover);
         if (past != null) {

@@ -2,11 +2,14 @@
 package dev.muster.core.apply;
 
 import dev.muster.core.catalog.ExpiryBudget;
+import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.lease.Lease;
+import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.session.Session;
 import dev.muster.internal.v1.Settings;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * than a fault of the instances. Therefore each service has an expiry budget: within a time window, only a percentage
  * of its leased instances may expire. The percentage refers to the number of leased instances at the first expiry of
  * the window. A lease that would exceed the budget is held: its instances stay registered, and operators can see that
- * the lease is held.
+ * the lease is held. Instances in maintenance are expected to end, and use up no budget.
  *
  * <p>Used for one lease and one {@link Draft}. Not thread-safe.
  */
@@ -73,6 +76,13 @@ final class ExpiryPolicy {
         draft.catalog
                 .servicesUnderLease(lease)
                 .forEach((service, count) -> expiringInstances.merge(service, count, Integer::sum));
+        for (InstanceName key :
+                draft.maintenance.isEmpty() ? List.<InstanceName>of() : draft.catalog.underLease(lease)) {
+            InstanceRecord instance = draft.catalog.instance(key);
+            if (instance != null && instance.inMaintenance()) {
+                expiringInstances.computeIfPresent(key.service(), (service, count) -> count == 1 ? null : count - 1);
+            }
+        }
     }
 
     /**

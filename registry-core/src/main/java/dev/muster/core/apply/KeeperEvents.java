@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
+import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.Tombstone;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.EventType;
+import dev.muster.v1.MaintenanceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +23,18 @@ final class KeeperEvents {
     private KeeperEvents() {}
 
     /** Called when an instance was removed because its lease expired. */
-    static void instanceExpired(Draft draft, InstanceName key, long incarnation, long lease, String cause) {
+    static void instanceExpired(
+            Draft draft, InstanceRecord instance, String cause, @Nullable MaintenanceRecord planned) {
+        InstanceName key = instance.key();
         if (key.service().equals(SERVICE)) {
             emit(
-                    draft,
-                    EventType.EVENT_TYPE_KEEPER_LOST,
-                    "nobody keeps the units of host " + key.id() + ": " + cause,
-                    key,
-                    incarnation,
-                    lease);
+                            draft,
+                            EventType.EVENT_TYPE_KEEPER_LOST,
+                            "nobody keeps the units of host " + key.id() + ": " + cause,
+                            key,
+                            instance.incarnation(),
+                            instance.lease())
+                    .setMaintenance(planned);
         }
     }
 
@@ -51,8 +56,8 @@ final class KeeperEvents {
         }
     }
 
-    private static void emit(
+    private static EventDraft emit(
             Draft draft, EventType type, String cause, InstanceName key, long incarnation, long lease) {
-        draft.emit(type, cause).setKey(key).setIncarnation(incarnation).setLease(lease);
+        return draft.emit(type, cause).setKey(key).setIncarnation(incarnation).setLease(lease);
     }
 }

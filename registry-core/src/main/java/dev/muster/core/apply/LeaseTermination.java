@@ -9,6 +9,7 @@ import dev.muster.core.name.InstanceName;
 import dev.muster.core.session.Session;
 import dev.muster.v1.EventType;
 import dev.muster.v1.KeyStatus;
+import dev.muster.v1.MaintenanceRecord;
 import java.util.List;
 
 /**
@@ -147,10 +148,14 @@ record LeaseTermination(
             }
             UndoRecord undo = draft.undoRecord(key, instance);
             draft.catalog = draft.catalog.without(key, draft.nextRevision());
-            draft.emit(instanceEvent, cause, key, instance.incarnation(), lease, undo)
+            EventDraft event = draft.emit(instanceEvent, cause, key, instance.incarnation(), lease, undo)
                     .setSession(session);
             if (instanceEvent == EventType.EVENT_TYPE_INSTANCE_EXPIRED) {
-                KeeperEvents.instanceExpired(draft, key, instance.incarnation(), lease, cause);
+                // The keeper of a host is exempt, but its loss is planned too.
+                MaintenanceRecord planned =
+                        draft.maintenance.isEmpty() ? null : draft.maintenance.covering(key, instance.hosts());
+                event.setMaintenance(planned);
+                KeeperEvents.instanceExpired(draft, instance, cause, planned);
             }
         }
         draft.countRemovals(keys.size());

@@ -7,6 +7,7 @@ import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.session.Session;
@@ -23,9 +24,6 @@ import java.util.Map;
  * programs of the registry itself, so that leaked locks or leases cannot lock an operator out. Stateless.
  */
 final class QuotaGate {
-    /** The prefix of the metadata that checkers, mirrors and service files maintain. */
-    private static final String SYSTEM_METADATA = "muster.";
-
     /** A restarted process may register a little more than before, such as a longer address or version. */
     private static final int MAX_RESTART_GROWTH_BYTES = 128;
 
@@ -88,7 +86,7 @@ final class QuotaGate {
             }
             case CREATE_KEYSPACE -> Allowance.QUOTA;
             case GRANT_LEASE, ACQUIRE_LOCK, NEXT_KEY_SET, APPEND_EVENT -> Allowance.HALF_RESERVE;
-            case OPEN_SESSION, CHANGE_ACCESS -> Allowance.RESERVE;
+            case OPEN_SESSION, CHANGE_ACCESS, START_MAINTENANCE -> Allowance.RESERVE;
             case DEREGISTER,
                     REVOKE_LEASE,
                     CLOSE_SESSION,
@@ -98,6 +96,8 @@ final class QuotaGate {
                     RELEASE_LOCK,
                     REVOKE_LOCK,
                     ACKNOWLEDGE_LOSSES,
+                    END_MAINTENANCE,
+                    ADVANCE_MAINTENANCE,
                     TERM_STARTED,
                     EXPIRE_LEASES,
                     RESUME_LEASES,
@@ -138,7 +138,7 @@ final class QuotaGate {
 
     private static Allowance allowance(RegistryState state, UpdateRequest request) {
         InstanceRecord current = state.catalog().instance(InstanceName.of(request.getKey()));
-        if (!request.hasMetadata() || current == null) {
+        if ((!request.hasMetadata() && request.getRemoveMetadataCount() == 0) || current == null) {
             return Allowance.UNLIMITED;
         }
         boolean onlySystemGrows = current.service().namespace().equals(ServiceName.SYSTEM_NAMESPACE)
@@ -150,7 +150,7 @@ final class QuotaGate {
     private static int userChars(Map<String, String> metadata) {
         int chars = 0;
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
-            if (!entry.getKey().startsWith(SYSTEM_METADATA)) {
+            if (!SystemMetadata.isKey(entry.getKey())) {
                 chars += entry.getKey().length() + entry.getValue().length();
             }
         }

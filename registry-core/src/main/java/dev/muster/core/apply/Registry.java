@@ -121,6 +121,9 @@ public final class Registry {
             case CHANGE_ACCESS -> AccessChanges.change(draft, command.getChangeAccess());
             case APPEND_EVENT -> ClientEvents.append(draft, command.getAppendEvent());
             case ACKNOWLEDGE_LOSSES -> LossEvents.acknowledge(draft, command.getAcknowledgeLosses());
+            case START_MAINTENANCE -> MaintenanceChanges.start(draft, command.getStartMaintenance());
+            case END_MAINTENANCE -> MaintenanceChanges.end(draft, command.getEndMaintenance());
+            case ADVANCE_MAINTENANCE -> MaintenanceChanges.advance(draft, command.getAdvanceMaintenance());
             case ACQUIRE_LOCK -> LockChanges.acquire(draft, command.getAcquireLock());
             case KEEP_LOCK -> LockChanges.keep(draft, command.getKeepLock());
             case RELEASE_LOCK -> LockChanges.release(draft, command.getReleaseLock());

@@ -80,14 +80,16 @@ final class Renumbering {
     }
 
     private InstanceRecord instance(InstanceRecord record) {
-        if (record.modifyRevision() <= first && record.lease() < first) {
+        if (record.modifyRevision() <= first && record.lease() < first && !record.isOverridden()) {
             return record;
         }
-        Instance instance = record.toInstance();
+        Instance.Builder instance = record.toInstance().toBuilder();
+        if (record.isOverridden()) {
+            instance.getOverridesBuilder().setRestored(true);
+        }
         return InstanceRecord.of(
                 record.key(),
-                instance.toBuilder()
-                        .setLease(leaseId(instance.getLease()))
+                instance.setLease(leaseId(instance.getLease()))
                         .setIncarnation(Math.min(instance.getIncarnation(), first))
                         .setCreateRevision(Math.min(instance.getCreateRevision(), first))
                         .setModifyRevision(Math.min(instance.getModifyRevision(), first))

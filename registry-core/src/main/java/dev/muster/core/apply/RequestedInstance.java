@@ -12,6 +12,7 @@ import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.validation.Validation;
 import dev.muster.v1.Instance;
+import dev.muster.v1.Overrides;
 import dev.muster.v1.Status;
 
 /** The instance in a registration: its values and its encoding. Immutable. */
@@ -80,12 +81,23 @@ final class RequestedInstance {
         return instance.toBuilder()
                 .setKey(InstanceName.of(instance.getKey()).toProto())
                 .setWeight(instance.getWeight() == 0 ? Limits.DEFAULT_WEIGHT : instance.getWeight())
-                .setStatus(instance.getStatus() == Status.STATUS_UNSPECIFIED ? Status.STATUS_UP : instance.getStatus())
+                .setStatus(status(instance))
                 .clearLease()
                 .clearIncarnation()
                 .clearCreateRevision()
                 .clearModifyRevision()
                 .clearRegisteredAtMillis()
+                .clearOverrides()
                 .build();
+    }
+
+    /** A caller that registers what it has read during maintenance does not mean to drain. */
+    private static Status status(Instance instance) {
+        Overrides read = instance.getOverrides();
+        boolean isShown =
+                instance.getStatus() == Status.STATUS_DRAINING && read.getMaintenance() && !read.hasDrainedBy();
+        Status status =
+                isShown && read.getOwnStatus() != Status.UNRECOGNIZED ? read.getOwnStatus() : instance.getStatus();
+        return status == Status.STATUS_UNSPECIFIED ? Status.STATUS_UP : status;
     }
 }

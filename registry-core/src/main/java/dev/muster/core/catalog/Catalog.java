@@ -201,7 +201,7 @@ public final class Catalog {
                 removals.put(removal, removal),
                 instanceCount - 1,
                 instanceSum - removed.fingerprint(),
-                tombstoneSum + before.fingerprint(new Tombstone(key.id(), removed.incarnation(), revision)));
+                tombstoneSum + before.fingerprint(Tombstone.of(removed, revision)));
     }
 
     /** Adds the tombstone of an instance that does not exist. */

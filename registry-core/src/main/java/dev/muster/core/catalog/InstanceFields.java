@@ -7,6 +7,7 @@ import dev.muster.core.name.ServiceName;
 import dev.muster.core.wire.WireReader;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
+import dev.muster.v1.Overrides;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -34,6 +35,7 @@ final class InstanceFields {
     private long lease;
     private long incarnation;
     private long modifyRevision;
+    private Overrides overrides = Overrides.getDefaultInstance();
     /** The key if the instance had to be parsed. */
     private @Nullable InstanceKey parsedKey;
 
@@ -53,7 +55,7 @@ final class InstanceFields {
     }
 
     /** Returns false if there is another field than expected. */
-    private boolean read(WireReader in) {
+    private boolean read(WireReader in) throws InvalidProtocolBufferException {
         in.select(from, to);
         boolean hasKey = in.readBytes(Instance.KEY_FIELD_NUMBER);
         int keyTo = in.position();
@@ -74,6 +76,9 @@ final class InstanceFields {
         in.readVarint(Instance.CREATE_REVISION_FIELD_NUMBER);
         modifyRevision = in.readVarint(Instance.MODIFY_REVISION_FIELD_NUMBER);
         in.readVarint(Instance.REGISTERED_AT_MILLIS_FIELD_NUMBER);
+        if (in.readBytes(Instance.OVERRIDES_FIELD_NUMBER)) {
+            overrides = Overrides.parser().parseFrom(bytes, in.valueStart(), in.valueEnd() - in.valueStart());
+        }
         return in.isAtEnd();
     }
 
@@ -102,6 +107,7 @@ final class InstanceFields {
         lease = instance.getLease();
         incarnation = instance.getIncarnation();
         modifyRevision = instance.getModifyRevision();
+        overrides = instance.getOverrides();
         commonFrom = from;
         commonTo = from;
     }
@@ -142,6 +148,10 @@ final class InstanceFields {
 
     long modifyRevision() {
         return modifyRevision;
+    }
+
+    Overrides overrides() {
+        return overrides;
     }
 
     /** The fingerprint of the encoded instance. */

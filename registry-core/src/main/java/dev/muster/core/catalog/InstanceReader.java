@@ -58,7 +58,7 @@ public final class InstanceReader {
         List<Map.Entry<String, String>> metadata = metadata(to);
         int status = number(Instance.STATUS_FIELD_NUMBER);
         canonical &= in.isAtEnd();
-        return new InstanceValues(0, key, endpoints, zone, weight, version, metadata, status, false);
+        return new InstanceValues(0, key, endpoints, zone, weight, version, metadata, status, false, false);
     }
 
     private KeyValues key(int to) {

@@ -9,12 +9,18 @@ import dev.muster.core.collect.HeapBytes;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.core.wire.WireReader;
 import dev.muster.core.wire.WireWriter;
+import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
+import dev.muster.v1.Overrides;
 import dev.muster.v1.Status;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +44,8 @@ public final class InstanceRecord {
     private byte[] common;
     private final InstanceName key;
     private final byte status;
+    private final boolean inMaintenance;
+    private final boolean overridden;
     private final long lease;
     private final long incarnation;
     private final long modifyRevision;
@@ -47,6 +55,9 @@ public final class InstanceRecord {
     InstanceRecord(InstanceName key, InstanceFields fields, byte[] common) {
         this.key = key;
         this.status = (byte) fields.status();
+        Overrides overrides = fields.overrides();
+        this.inMaintenance = overrides.getMaintenance();
+        this.overridden = overrides.hasDrainedBy() || overrides.hasOwnWeight() || overrides.getMetadataChanged();
         this.lease = fields.lease();
         this.incarnation = fields.incarnation();
         this.modifyRevision = fields.modifyRevision();
@@ -135,6 +146,44 @@ public final class InstanceRecord {
         }
     }
 
+    /** Parses the instance as it would be without maintenance. A caller that writes values back starts from this one. */
+    public Instance withoutMaintenance() {
+        Instance instance = toInstance();
+        Overrides overrides = instance.getOverrides();
+        Status stored = inMaintenance && !overrides.hasDrainedBy() ? overrides.getOwnStatus() : instance.getStatus();
+        return instance.hasOverrides()
+                ? instance.toBuilder().setStatus(stored).clearOverrides().build()
+                : instance;
+    }
+
+    /** The hosts of the endpoints as they were written. Parses nothing else, unless the instance has the encoding of its request. */
+    public List<String> hosts() {
+        List<String> hosts = new ArrayList<>(2);
+        if (commonFrom == 0) {
+            toInstance().getEndpointsList().forEach(endpoint -> hosts.add(endpoint.getHost()));
+            return hosts;
+        }
+        WireReader in = new WireReader(own);
+        in.select(0, commonFrom);
+        in.readBytes(Instance.KEY_FIELD_NUMBER);
+        while (in.readBytes(Instance.ENDPOINTS_FIELD_NUMBER)) {
+            int next = in.valueEnd();
+            in.select(in.valueStart(), next);
+            in.readBytes(Endpoint.NAME_FIELD_NUMBER);
+            in.readBytes(Endpoint.PROTOCOL_FIELD_NUMBER);
+            boolean hasHost = in.readBytes(Endpoint.HOST_FIELD_NUMBER);
+            int from = in.valueStart();
+            int length = in.valueEnd() - from;
+            in.readVarint(Endpoint.PORT_FIELD_NUMBER);
+            hosts.add(
+                    hasHost && in.isAtEnd()
+                            ? new String(own, from, length, StandardCharsets.UTF_8)
+                            : toInstance().getEndpoints(hosts.size()).getHost());
+            in.select(next, commonFrom);
+        }
+        return hosts;
+    }
+
     /** Returns the encoded {@link Instance}. Every call copies the bytes. */
     public ByteString encoded() {
         byte[] bytes = new byte[size()];
@@ -193,13 +242,28 @@ public final class InstanceRecord {
         return key;
     }
 
-    /** The status that the instance reported. */
+    /** The status that readers see. */
     public Status status() {
         Status known = Status.forNumber(status);
         return known == null ? Status.UNRECOGNIZED : known;
     }
 
-    /** Whether the instance reported the status UP, which means that it accepts calls. */
+    /** The status without maintenance. */
+    public Status storedStatus() {
+        return inMaintenance ? withoutMaintenance().getStatus() : status();
+    }
+
+    /** Whether the status is DRAINING because maintenance covers the instance. */
+    public boolean inMaintenance() {
+        return inMaintenance;
+    }
+
+    /** Whether somebody other than its process has drained the instance, or has set its weight or metadata. */
+    public boolean isOverridden() {
+        return overridden;
+    }
+
+    /** Whether the status is UP, which means that it accepts calls. */
     public boolean serving() {
         return status == Status.STATUS_UP_VALUE;
     }

@@ -17,6 +17,7 @@ import java.util.Map;
  * @param unknownField the number of a field that this version does not know, 0 for none
  * @param status the number of the status, which may be unknown
  * @param hasRegistryFields whether the instance contains fields that only the registry sets
+ * @param hasOverrides whether the overrides are one of these, which are unknown below feature level 5
  */
 public record InstanceValues(
         int unknownField,
@@ -27,7 +28,8 @@ public record InstanceValues(
         String version,
         Collection<Map.Entry<String, String>> metadata,
         int status,
-        boolean hasRegistryFields) {
+        boolean hasRegistryFields,
+        boolean hasOverrides) {
     /** The values of an {@link InstanceKey}. */
     public record KeyValues(int unknownField, String namespace, String service, String id) {
         static final KeyValues EMPTY = new KeyValues(0, "", "", "");
@@ -56,7 +58,8 @@ public record InstanceValues(
                 instance.getVersion(),
                 instance.getMetadataMap().entrySet(),
                 instance.getStatusValue(),
-                hasRegistryFields(instance));
+                hasRegistryFields(instance),
+                instance.hasOverrides());
     }
 
     private static int unknownField(Message message) {
@@ -69,6 +72,7 @@ public record InstanceValues(
                 || instance.getIncarnation() != 0
                 || instance.getCreateRevision() != 0
                 || instance.getModifyRevision() != 0
-                || instance.getRegisteredAtMillis() != 0;
+                || instance.getRegisteredAtMillis() != 0
+                || instance.hasOverrides();
     }
 }

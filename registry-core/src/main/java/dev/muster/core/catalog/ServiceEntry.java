@@ -223,6 +223,11 @@ public final class ServiceEntry {
         return instances.values();
     }
 
+    /** The instances that follow this id in {@link #unordered}. The id need not exist. */
+    public Iterable<InstanceRecord> unorderedAfter(String id) {
+        return instances.valuesAbove(id);
+    }
+
     public @Nullable InstanceRecord instance(String id) {
         return instances.get(id);
     }
@@ -285,7 +290,7 @@ public final class ServiceEntry {
     }
 
     ServiceEntry without(InstanceRecord instance, long revision) {
-        Tombstone tombstone = new Tombstone(instance.id(), instance.incarnation(), revision);
+        Tombstone tombstone = Tombstone.of(instance, revision);
         OrderedMap<String, InstanceRecord> others = instances.remove(instance.id());
         ServiceEntry rest = new ServiceEntry(
                 name,
@@ -373,8 +378,11 @@ public final class ServiceEntry {
     }
 
     long fingerprint(Tombstone tombstone) {
-        return Fingerprint.mix(
+        long plain = Fingerprint.mix(
                 nameFingerprint, Fingerprint.of(tombstone.id()), tombstone.incarnation(), tombstone.revision());
+        return tombstone.overridden().isEmpty()
+                ? plain
+                : Fingerprint.mix(plain, Fingerprint.of(tombstone.overridden().toByteArray()));
     }
 
     private static int serving(@Nullable InstanceRecord instance) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.catalog;
 
+import com.google.protobuf.ByteString;
 import dev.muster.core.collect.HeapBytes;
 
 /**
@@ -10,10 +11,20 @@ import dev.muster.core.collect.HeapBytes;
  * @param id the id of the instance within the service
  * @param incarnation the last incarnation of the instance
  * @param revision the revision that removed the instance
+ * @param overridden the encoded instance if others had set values of it, which its process gets again; otherwise empty
  */
-public record Tombstone(String id, long incarnation, long revision) {
+public record Tombstone(String id, long incarnation, long revision, ByteString overridden) {
+    static Tombstone of(InstanceRecord removed, long revision) {
+        return new Tombstone(
+                removed.id(),
+                removed.incarnation(),
+                revision,
+                removed.isOverridden() ? removed.encoded() : ByteString.EMPTY);
+    }
+
     /** The heap that the tombstone takes. It is in three maps, two of which have a {@link Removal} with its own key. */
     int heapBytes() {
-        return 32 + 3 * HeapBytes.MAP_ENTRY + 2 * (48 + HeapBytes.name(id));
+        int kept = overridden.isEmpty() ? 0 : HeapBytes.bytes(overridden.size());
+        return 40 + 3 * HeapBytes.MAP_ENTRY + 2 * (48 + HeapBytes.name(id)) + kept;
     }
 }

@@ -39,6 +39,8 @@ enum SnapshotSection {
     LOCKS(16),
     /** {@link dev.muster.internal.v1.LockBudgetRecord}s, ordered by bucket. */
     LOCK_BUDGET(17),
+    /** {@link dev.muster.internal.v1.MaintenanceEntry}s, ordered by scope. Requires feature level 5. */
+    MAINTENANCE(18),
     /** Not records, but the length and checksum of everything before. */
     END(255);
 

@@ -26,6 +26,7 @@ import dev.muster.core.lease.Leases;
 import dev.muster.core.lock.EventBudget;
 import dev.muster.core.lock.LockHold;
 import dev.muster.core.lock.LockHolds;
+import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.session.KeyedResult;
@@ -41,6 +42,7 @@ import dev.muster.internal.v1.KeyspaceRecord;
 import dev.muster.internal.v1.LeaseRecord;
 import dev.muster.internal.v1.LockBudgetRecord;
 import dev.muster.internal.v1.LockRecord;
+import dev.muster.internal.v1.MaintenanceEntry;
 import dev.muster.internal.v1.OutcomeRecord;
 import dev.muster.internal.v1.PairRecord;
 import dev.muster.internal.v1.ServiceRecord;
@@ -75,6 +77,7 @@ final class StateReader implements FrameReader.Sink {
     private AccessControl access = AccessControl.empty();
     private KeyedResults results = KeyedResults.empty();
     private LockHolds locks = LockHolds.empty();
+    private Maintenances maintenance = Maintenances.empty();
 
     StateReader(RegistryState known) {
         this.known = new KnownState(known);
@@ -100,6 +103,7 @@ final class StateReader implements FrameReader.Sink {
             case RESULTS -> add(KeyedResultRecord.parseFrom(record));
             case LOCKS -> add(LockRecord.parseFrom(record));
             case LOCK_BUDGET -> add(LockBudgetRecord.parseFrom(record));
+            case MAINTENANCE -> maintenance = maintenance.with(MaintenanceEntry.parseFrom(record));
             case END -> throw new IllegalStateException("the end has no records");
         }
     }
@@ -124,6 +128,7 @@ final class StateReader implements FrameReader.Sink {
                 .access(access)
                 .results(results)
                 .locks(locks)
+                .maintenance(maintenance)
                 .quota(new Quota(
                         stateRecord.getQuotaBytes(),
                         stateRecord.getQuotaReserveFrom(),
@@ -220,7 +225,11 @@ final class StateReader implements FrameReader.Sink {
         catalog = catalog()
                 .with(
                         new ServiceName(record.getNamespace(), record.getService()),
-                        new Tombstone(record.getId(), record.getIncarnation(), record.getRevision()));
+                        new Tombstone(
+                                record.getId(),
+                                record.getIncarnation(),
+                                record.getRevision(),
+                                ByteString.copyFrom(record.getOverridden().asReadOnlyByteBuffer())));
     }
 
     private void add(ServiceRecord record) {

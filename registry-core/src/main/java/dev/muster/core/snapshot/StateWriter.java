@@ -14,6 +14,7 @@ import dev.muster.core.lease.EndedLease;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.lock.EventBudget;
 import dev.muster.core.lock.LockHold;
+import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.session.KeyedResult;
 import dev.muster.core.session.Session;
@@ -26,6 +27,7 @@ import dev.muster.internal.v1.KeyspaceRecord;
 import dev.muster.internal.v1.LeaseRecord;
 import dev.muster.internal.v1.LockBudgetRecord;
 import dev.muster.internal.v1.LockRecord;
+import dev.muster.internal.v1.MaintenanceEntry;
 import dev.muster.internal.v1.OutcomeRecord;
 import dev.muster.internal.v1.PairRecord;
 import dev.muster.internal.v1.ServiceRecord;
@@ -80,6 +82,9 @@ final class StateWriter {
             out.write(SnapshotSection.RESULTS, record(result));
         }
         writeLocks();
+        for (MaintenanceEntry entry : state.maintenance().after(Scope.LOWEST)) {
+            out.write(SnapshotSection.MAINTENANCE, entry);
+        }
         out.end();
     }
 
@@ -274,6 +279,7 @@ final class StateWriter {
                 .setId(tombstone.id())
                 .setIncarnation(tombstone.incarnation())
                 .setRevision(tombstone.revision())
+                .setOverridden(tombstone.overridden())
                 .build();
     }
 

@@ -5,7 +5,9 @@ import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceValues;
 import dev.muster.core.catalog.InstanceValues.EndpointValues;
+import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
+import dev.muster.v1.UpdateRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +23,11 @@ public final class InstanceValidation {
     }
 
     public void instance(InstanceValues instance) {
-        rules.rejectUnknownField(instance.unknownField(), "instance");
+        rules.rejectUnknownField(
+                Validation.lowest(
+                        instance.unknownField(),
+                        instance.hasOverrides() && !rules.hasOverrides() ? Instance.OVERRIDES_FIELD_NUMBER : 0),
+                "instance");
         rules.rejectUnknownField(instance.key().unknownField(), KeyFields.OF_INSTANCE.key());
         rules.key(
                 KeyFields.OF_INSTANCE,
@@ -41,6 +47,24 @@ public final class InstanceValidation {
         metadata("instance.metadata", instance.metadata());
         Status status = Status.forNumber(instance.status());
         status("instance.status", status == null ? Status.UNRECOGNIZED : status, true);
+    }
+
+    /** Checks metadata that has entries of several requests. */
+    public void storedMetadata(Map<String, String> metadata) {
+        metadata("metadata with the entries that stay", metadata.entrySet());
+    }
+
+    static void removedKeys(UpdateRequest request) {
+        if (request.getRemoveMetadataCount() > Limits.MAX_METADATA_ENTRIES) {
+            throw Rejection.invalid(
+                    "remove_metadata", request.getRemoveMetadataCount(), "at most " + Limits.MAX_METADATA_ENTRIES);
+        }
+        for (String key : request.getRemoveMetadataList()) {
+            metadata("remove_metadata", key, "");
+            if (request.getMetadata().containsEntries(key)) {
+                throw Rejection.invalid("remove_metadata", key, "no key that the same request sets");
+            }
+        }
     }
 
     private void endpoint(List<EndpointValues> endpoints, int index) {

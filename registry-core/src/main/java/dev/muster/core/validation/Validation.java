@@ -7,6 +7,7 @@ import dev.muster.core.Locks;
 import dev.muster.core.Quota;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceValues;
+import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.Genesis;
@@ -29,6 +30,7 @@ import dev.muster.v1.LookupRequest;
 import dev.muster.v1.Moment;
 import dev.muster.v1.ReadOptions;
 import dev.muster.v1.RegisterRequest;
+import dev.muster.v1.Status;
 import dev.muster.v1.UpdateRequest;
 import java.util.HashSet;
 import java.util.Set;
@@ -52,6 +54,7 @@ public final class Validation {
     private final AccessValidation access = new AccessValidation(this);
     private final LockValidation locks = new LockValidation(this);
     private final FleetValidation fleet = new FleetValidation(this);
+    private final MaintenanceValidation maintenance = new MaintenanceValidation(this);
 
     private Validation(int level) {
         this.level = level;
@@ -91,6 +94,15 @@ public final class Validation {
         return fleet;
     }
 
+    public MaintenanceValidation maintenance() {
+        return maintenance;
+    }
+
+    /** Whether values that others have set are kept apart from those of the process, and updates keep the metadata of the system. */
+    public boolean hasOverrides() {
+        return level >= Maintenances.FEATURE_LEVEL;
+    }
+
     /** Rejects something that a lower feature level does not support. */
     void requireLevel(int required, String what) {
         if (level < required) {
@@ -117,13 +129,13 @@ public final class Validation {
 
     /** Below level 3 {@code absent} counts as an unknown field, whatever its value is. The lowest one is named. */
     private void registration(MessageOrBuilder request, boolean hasAbsent) {
-        int unknown = lowestUnknownField(request);
-        boolean refusesAbsent = hasAbsent && level < 3;
-        rejectUnknownField(
-                refusesAbsent && (unknown == 0 || unknown > RegisterRequest.ABSENT_FIELD_NUMBER)
-                        ? RegisterRequest.ABSENT_FIELD_NUMBER
-                        : unknown,
-                "register");
+        int tooNew = hasAbsent && level < 3 ? RegisterRequest.ABSENT_FIELD_NUMBER : 0;
+        rejectUnknownField(lowest(lowestUnknownField(request), tooNew), "register");
+    }
+
+    /** Returns the lower one of two field numbers, of which 0 means none. */
+    static int lowest(int field, int other) {
+        return field == 0 || other == 0 ? field + other : Math.min(field, other);
     }
 
     private static void absent(boolean absent, long supersedes) {
@@ -141,8 +153,15 @@ public final class Validation {
     }
 
     public void update(UpdateRequest request) {
-        rejectUnknownFields(request, "update");
+        int newest = lowest(
+                request.getRemoveMetadataCount() > 0 ? UpdateRequest.REMOVE_METADATA_FIELD_NUMBER : 0,
+                request.hasDrain() ? UpdateRequest.DRAIN_FIELD_NUMBER : 0);
+        rejectUnknownField(lowest(lowestUnknownField(request), hasOverrides() ? 0 : newest), "update");
         key(request.getKey());
+        InstanceValidation.removedKeys(request);
+        if (request.getDrain() && request.hasStatus() && request.getStatus() != Status.STATUS_DRAINING) {
+            throw Rejection.invalid("status", request.getStatus().name(), "DRAINING or none, together with drain");
+        }
         if (request.hasStatus()) {
             InstanceValidation.status("status", request.getStatus(), false);
         }
@@ -315,6 +334,7 @@ public final class Validation {
             case ACQUIRE_LOCK, KEEP_LOCK, RELEASE_LOCK, REVOKE_LOCK, COUNT_DOWN_LOCK -> Locks.FEATURE_LEVEL;
             case MARK_DOWN, ACKNOWLEDGE_LOSSES -> 4;
             case SET_QUOTA -> Quota.FEATURE_LEVEL;
+            case START_MAINTENANCE, END_MAINTENANCE, ADVANCE_MAINTENANCE -> Maintenances.FEATURE_LEVEL;
             default -> 1;
         };
         if (level < required) {

@@ -81,6 +81,7 @@ final class InstanceReaderTest {
                         .sorted(Map.Entry.comparingByKey())
                         .toList()),
                 values.status(),
-                values.hasRegistryFields());
+                values.hasRegistryFields(),
+                values.hasOverrides());
     }
 }

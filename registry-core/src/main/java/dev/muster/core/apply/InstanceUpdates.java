@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.SystemMetadata;
+import dev.muster.core.lease.Lease;
+import dev.muster.core.maintenance.Coverage;
+import dev.muster.v1.Instance;
+import dev.muster.v1.Status;
+import dev.muster.v1.UpdateRequest;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Decides which layer of a {@link LayeredInstance} a request changes. Stateless.
+ *
+ * <p>Checkers, bridges and {@code muster apply} write back the status that they have read. If that is DRAINING, they do not mean to drain.
+ */
+final class InstanceUpdates {
+    private InstanceUpdates() {}
+
+    static LayeredInstance update(Draft draft, InstanceRecord current, UpdateRequest request) {
+        LayeredInstance next = LayeredInstance.of(current);
+        boolean own = isByOwner(draft, current, request);
+        boolean hadCheck = next.metadata().containsKey(SystemMetadata.CHECK);
+        if (request.hasMetadata() || request.getRemoveMetadataCount() > 0) {
+            if (own) {
+                next.setOwnMetadata(metadata(draft, next.ownMetadata(), request));
+            } else {
+                next.overrideMetadata(metadata(draft, next.metadata(), request));
+            }
+        }
+        if (request.hasWeight() && own) {
+            next.setOwnWeight(request.getWeight());
+        } else if (request.hasWeight()) {
+            next.overrideWeight(request.getWeight());
+        }
+        if (writesBack(draft, current, request)) {
+            keepStatus(next, next.ownStatus(), hadCheck);
+        } else if (request.getDrain() || request.hasStatus()) {
+            setStatus(draft, next, request.getDrain() ? Status.STATUS_DRAINING : request.getStatus(), own);
+        }
+        return next;
+    }
+
+    /** Takes the registration of the current incarnation, with the fields that the registry sets. */
+    static LayeredInstance registerAgain(InstanceRecord current, Instance requested) {
+        LayeredInstance before = LayeredInstance.of(current);
+        LayeredInstance next = before.registeredAgain(requested);
+        boolean isByFile = requested.getLease() == 0 && requested.containsMetadata(SystemMetadata.OWNER);
+        if (isByFile && current.inMaintenance() && requested.getStatus() == Status.STATUS_DRAINING) {
+            keepStatus(next, before.ownStatus(), before.metadata().containsKey(SystemMetadata.CHECK));
+        }
+        return next;
+    }
+
+    /** An instance without a lease has no process, so each caller changes its own values. So it is with copies and locks. */
+    private static boolean isByOwner(Draft draft, InstanceRecord current, UpdateRequest request) {
+        Lease lease = draft.leases.get(current.lease());
+        if (!draft.rules().hasOverrides() || current.lease() == 0 || Coverage.isExempt(current)) {
+            return true;
+        }
+        if (lease == null || lease.session() != draft.command().getSession()) {
+            return false;
+        }
+        return lease.session() != 0
+                || (request.getIncarnation() != 0
+                        && request.getExpectedModifyRevision() == 0
+                        && !request.getDrain()
+                        && lease.belongsTo(draft.command().getStamp().getIdentity()));
+    }
+
+    private static boolean writesBack(Draft draft, InstanceRecord current, UpdateRequest request) {
+        return draft.rules().hasOverrides()
+                && current.status() == Status.STATUS_DRAINING
+                && request.getStatus() == Status.STATUS_DRAINING
+                && request.getExpectedModifyRevision() != 0
+                && request.hasMetadata()
+                && !request.getDrain();
+    }
+
+    /** Who removes a check would have ended its verdict too, had the instance not seemed to drain. No checker would revise it. */
+    private static void keepStatus(LayeredInstance next, Status own, boolean hadCheck) {
+        boolean verdictEnds =
+                hadCheck && !next.metadata().containsKey(SystemMetadata.CHECK) && own != Status.STATUS_DRAINING;
+        next.setOwnStatus(verdictEnds ? Status.STATUS_UP : own);
+    }
+
+    private static void setStatus(Draft draft, LayeredInstance next, Status status, boolean own) {
+        if (own) {
+            next.setOwnStatus(status);
+        } else if (status == Status.STATUS_DRAINING) {
+            next.drain(draft.actor());
+        } else {
+            next.endDrain();
+            next.setOwnStatus(status);
+        }
+    }
+
+    /** A caller that expects a revision has read the entries of the system, and omits those that it wants to remove. */
+    private static Map<String, String> metadata(Draft draft, Map<String, String> before, UpdateRequest request) {
+        Map<String, String> next = new TreeMap<>(before);
+        if (request.hasMetadata()) {
+            boolean keepsSystem = draft.rules().hasOverrides() && request.getExpectedModifyRevision() == 0;
+            next.keySet().removeIf(key -> !(keepsSystem && SystemMetadata.isKey(key)));
+            next.putAll(request.getMetadata().getEntriesMap());
+        }
+        request.getRemoveMetadataList().forEach(next::remove);
+        if (request.getRemoveMetadataList().contains(SystemMetadata.CHECK)) {
+            next.remove(SystemMetadata.CHECK_RESULT);
+        }
+        return next;
+    }
+}

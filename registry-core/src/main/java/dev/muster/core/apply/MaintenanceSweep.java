@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.Limits;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.maintenance.Scope;
+import dev.muster.core.name.InstanceName;
+import dev.muster.internal.v1.MaintenanceEntry;
+
+/**
+ * Carries the start or the end of maintenance to the registered instances, a limited number in each command. The stored instance is what
+ * readers get, so no reader needs to know about maintenance, and watches see an ordinary change.
+ *
+ * <p>An instance that is written in the meantime needs no sweep, because each write applies the maintenance of that moment. Used for
+ * one {@link Draft}. Not thread-safe.
+ */
+final class MaintenanceSweep {
+    private final Draft draft;
+    private final Scope scope;
+    private final String cause;
+    private InstanceName position;
+    private int examined;
+    private int changed;
+
+    private MaintenanceSweep(Draft draft, MaintenanceEntry entry) {
+        this.draft = draft;
+        this.scope = Scope.of(entry.getRecord().getScope());
+        this.cause = "maintenance of " + scope + (entry.getEnded() ? " has ended" : " has started");
+        this.position = entry.getPosition().getId().isEmpty() ? Coverage.START : InstanceName.of(entry.getPosition());
+    }
+
+    /** Continues with the instances of the entry, if it is pending. */
+    static void step(Draft draft, MaintenanceEntry entry) {
+        if (entry.hasPosition()) {
+            MaintenanceSweep sweep = new MaintenanceSweep(draft, entry);
+            boolean done = Coverage.visit(draft.catalog, sweep.scope, sweep.position, sweep::visit);
+            MaintenanceEntry.Builder next = entry.toBuilder();
+            draft.maintenance = draft.maintenance.with(
+                    (done ? next.clearPosition() : next.setPosition(sweep.position.toProto())).build());
+            // Callers wait for the last step by its revision.
+            draft.changeWithoutEvent();
+        }
+    }
+
+    private boolean visit(InstanceRecord instance) {
+        position = instance.key();
+        if (Coverage.covers(scope, instance)
+                && instance.inMaintenance() == (draft.maintenance.covering(instance) == null)) {
+            CatalogChanges.replace(draft, instance, LayeredInstance.of(instance), cause);
+            changed++;
+        }
+        examined++;
+        return changed < Limits.MAX_MAINTENANCE_CHANGES && examined < Limits.MAX_MAINTENANCE_CANDIDATES;
+    }
+}
