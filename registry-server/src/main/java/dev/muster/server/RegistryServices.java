@@ -7,8 +7,8 @@ import dev.muster.server.fleet.Fleet;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.lease.KeepAlives;
 import dev.muster.server.lease.LeaseReaper;
-import dev.muster.server.lease.LeaseSweeper;
 import dev.muster.server.lease.MissedChecks;
+import dev.muster.server.lease.Sweeper;
 import dev.muster.server.lock.LockTable;
 import dev.muster.server.lock.WatchReporter;
 import dev.muster.server.membership.FeatureLevelUpgrade;
@@ -53,7 +53,7 @@ public final class RegistryServices implements AutoCloseable {
         ServiceMetrics metrics = rpc.metrics().services();
         LeaseReaper reaper = LeaseReaper.start(replica, leaseLoop, metrics::onLeasesExpired);
         KeepAlives keepAlives = KeepAlives.start(replica, reaper, leaseLoop);
-        LeaseSweeper.start(replica, leaseLoop);
+        Sweeper.start(replica, leaseLoop, platform::epochMillis);
         MissedChecks.start(replica, leaseLoop);
         WatchHub watches = WatchHub.start(
                 replica, freshness, watchLoop, rpc.node().groupId(), metrics::onWatchesUpdated, rpc.budget());

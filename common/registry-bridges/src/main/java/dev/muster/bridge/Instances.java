@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge;
 
+import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
+import dev.muster.v1.Status;
+import dev.muster.v1.UpdateRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,7 +31,7 @@ public final class Instances {
 
     /** Whether clients may send requests to the instance. */
     public static boolean takesRequests(Instance instance) {
-        return instance.getStatus() == dev.muster.v1.Status.STATUS_UP && instance.getWeight() > 0;
+        return instance.getStatus() == Status.STATUS_UP && instance.getWeight() > 0;
     }
 
     /**
@@ -48,5 +51,14 @@ public final class Instances {
         if (!value.isEmpty()) {
             metadata.putIfAbsent(name, value);
         }
+    }
+
+    /** Begins an update of this version of the instance. During maintenance, a new drain has to say that it is one. */
+    public static UpdateRequest.Builder update(InstanceRecord instance, Status status) {
+        UpdateRequest.Builder update = UpdateRequest.newBuilder()
+                .setKey(instance.key().toProto())
+                .setExpectedModifyRevision(instance.modifyRevision())
+                .setStatus(status);
+        return status == instance.status() && status != instance.storedStatus() ? update.setDrain(true) : update;
     }
 }

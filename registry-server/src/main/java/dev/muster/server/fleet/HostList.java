@@ -4,8 +4,8 @@ package dev.muster.server.fleet;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Sets;
+import dev.muster.core.name.HostNames;
 import dev.muster.core.name.ServiceName;
-import dev.muster.server.history.HostMatching;
 import dev.muster.v1.FleetHost;
 import dev.muster.v1.ListHostsRequest;
 import dev.muster.v1.ListHostsResponse;
@@ -23,8 +23,7 @@ public final class HostList {
         List<Tally<String>> matching =
                 hosts(view, view.services(VisibleFleet.scope(request.getNamespace(), ""))).stream()
                         .filter(host -> host.name().contains(text))
-                        .filter(host ->
-                                request.getHost().isEmpty() || HostMatching.same(request.getHost(), host.name()))
+                        .filter(host -> request.getHost().isEmpty() || HostNames.same(request.getHost(), host.name()))
                         .toList();
         Page<FleetHost> page = Page.of(
                 Tally.select(matching, request.getConditionsList()),

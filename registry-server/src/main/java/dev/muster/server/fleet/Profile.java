@@ -4,7 +4,7 @@ package dev.muster.server.fleet;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import dev.muster.core.collect.HeapBytes;
-import dev.muster.server.history.HostMatching;
+import dev.muster.core.name.HostNames;
 import dev.muster.v1.Instance;
 import java.util.List;
 
@@ -22,7 +22,7 @@ record Profile(List<String> hosts, String zone, String version) {
 
     static Profile of(Instance instance) {
         List<String> hosts = instance.getEndpointsList().stream()
-                .map(endpoint -> HostMatching.canonical(endpoint.getHost()))
+                .map(endpoint -> HostNames.canonical(endpoint.getHost()))
                 .distinct()
                 .toList();
         String zone = LABELS.intern(instance.getZone());
@@ -48,6 +48,6 @@ record Profile(List<String> hosts, String zone, String version) {
     }
 
     boolean isAt(String host) {
-        return hosts.contains(HostMatching.canonical(host));
+        return hosts.contains(HostNames.canonical(host));
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.history;
 
+import dev.muster.core.maintenance.Scope;
+import dev.muster.core.name.HostNames;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.Event;
@@ -56,18 +58,18 @@ final class EventFilter {
 
     private boolean matchesHost(Event event) {
         return filter.getHost().isEmpty()
+                || HostNames.same(event.getMaintenance().getScope().getHost(), filter.getHost())
                 || event.getPast().getInstance().getEndpointsList().stream()
-                        .anyMatch(endpoint -> HostMatching.same(endpoint.getHost(), filter.getHost()));
+                        .anyMatch(endpoint -> HostNames.same(endpoint.getHost(), filter.getHost()));
     }
 
     private boolean matchesKey(Event event) {
         if (namespace.isEmpty()) {
             return true;
         }
-        if (!event.hasKey()) {
-            return false;
-        }
-        InstanceName key = InstanceName.of(event.getKey());
+        Scope scope = event.hasMaintenance() ? Scope.of(event.getMaintenance().getScope()) : Scope.LOWEST;
+        InstanceName key =
+                event.hasKey() ? InstanceName.of(event.getKey()) : new InstanceName(scope.service(), scope.id());
         return key.service().namespace().equals(namespace)
                 && (service.isEmpty() || key.service().service().equals(service))
                 && (filter.getId().isEmpty() || key.id().equals(filter.getId()));

@@ -23,6 +23,7 @@ import dev.muster.v1.ListEventsResponse;
 import dev.muster.v1.LocksGrpc;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.LookupResponse;
+import dev.muster.v1.MaintenanceGrpc;
 import dev.muster.v1.RegistryGrpc;
 import io.grpc.MethodDescriptor;
 import io.netty.handler.codec.http.HttpMethod;
@@ -37,6 +38,7 @@ final class ApiRoutes {
     private static final String SERVICE = SERVICES + "/{service}";
     private static final String INSTANCE = SERVICE + "/{id}";
     private static final String FLEET = "/v1/fleet";
+    private static final String MAINTENANCE = "/v1/maintenance";
     private static final String LEASES = "/v1/leases";
     private static final String LOCKS = "/v1/locks";
     private static final String LOCK = LOCKS + "/{lock=name}";
@@ -57,6 +59,7 @@ final class ApiRoutes {
         ApiRoutes api = new ApiRoutes(calls);
         api.addServices();
         api.addFleet();
+        api.addMaintenance();
         api.addLeases();
         api.addLocks();
         api.addKeyspaces();
@@ -143,6 +146,25 @@ final class ApiRoutes {
                 FLEET + "/lanes/{service}",
                 "Returns the states that each instance of a service has had.",
                 FleetGrpc.getListLanesMethod());
+    }
+
+    private void addMaintenance() {
+        add(
+                HttpMethod.GET,
+                MAINTENANCE,
+                "Lists the hosts, services and instances in maintenance.",
+                MaintenanceGrpc.getListMethod());
+        add(
+                HttpMethod.GET,
+                MAINTENANCE + "/preview",
+                "Says which services maintenance would leave without an instance.",
+                MaintenanceGrpc.getPreviewMethod());
+        add(
+                HttpMethod.POST,
+                MAINTENANCE + "/start",
+                "Takes a host, a service or an instance out of service.",
+                MaintenanceGrpc.getStartMethod());
+        add(HttpMethod.POST, MAINTENANCE + "/end", "Ends maintenance.", MaintenanceGrpc.getEndMethod());
     }
 
     private void addLeases() {

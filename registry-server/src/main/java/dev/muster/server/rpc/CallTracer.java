@@ -10,6 +10,7 @@ import dev.muster.v1.FleetGrpc;
 import dev.muster.v1.KeyspacesGrpc;
 import dev.muster.v1.LeasesGrpc;
 import dev.muster.v1.LocksGrpc;
+import dev.muster.v1.MaintenanceGrpc;
 import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.SessionsGrpc;
 import dev.muster.v1.WatchGrpc;
@@ -32,6 +33,7 @@ final class CallTracer extends ServerStreamTracer.Factory {
     static final List<ServiceDescriptor> SERVICES = List.of(
             RegistryGrpc.getServiceDescriptor(),
             FleetGrpc.getServiceDescriptor(),
+            MaintenanceGrpc.getServiceDescriptor(),
             LeasesGrpc.getServiceDescriptor(),
             SessionsGrpc.getServiceDescriptor(),
             WatchGrpc.getServiceDescriptor(),

@@ -30,6 +30,7 @@ import dev.muster.server.rpc.service.HealthReporter;
 import dev.muster.server.rpc.service.KeyspaceService;
 import dev.muster.server.rpc.service.LeaseService;
 import dev.muster.server.rpc.service.LocalNode;
+import dev.muster.server.rpc.service.MaintenanceService;
 import dev.muster.server.rpc.service.NodeInfo;
 import dev.muster.server.rpc.service.PeerService;
 import dev.muster.server.rpc.service.Reads;
@@ -162,6 +163,7 @@ public final class RpcServices {
                 new LeaseService(backend.replica(), backend.keepAlives(), writes, unary),
                 backend.locks(),
                 backend.fleet(),
+                new MaintenanceService(backend.replica(), reads, writes, unary, explaining),
                 new KeyspaceService(reads, writes, unary),
                 sessions,
                 cluster,

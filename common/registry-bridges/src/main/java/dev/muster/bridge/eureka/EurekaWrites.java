@@ -3,6 +3,7 @@ package dev.muster.bridge.eureka;
 
 import com.google.gson.JsonObject;
 import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.Instances;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
@@ -176,10 +177,7 @@ final class EurekaWrites {
             }
             return caller.call(
                     RegistryGrpc.getUpdateMethod(),
-                    UpdateRequest.newBuilder()
-                            .setKey(name.toProto())
-                            .setExpectedModifyRevision(known.record().modifyRevision())
-                            .setStatus(changed.statusAfterChange().toStatus())
+                    Instances.update(known.record(), changed.statusAfterChange().toStatus())
                             .setMetadata(Metadata.newBuilder()
                                     .putAllEntries(known.instance().getMetadataMap())
                                     .putEntries(EurekaEntry.METADATA_NAME, changed.toMetadata()))
@@ -212,7 +210,7 @@ final class EurekaWrites {
         if (record == null) {
             return Optional.empty();
         }
-        Instance instance = record.toInstance();
+        Instance instance = record.withoutMaintenance();
         return EurekaEntry.of(instance).map(entry -> new Registered(record, instance, entry));
     }
 }

@@ -18,6 +18,7 @@ final class MessageFields {
             "muster.v1.Instance",
             "muster.v1.InstanceCounts",
             "muster.v1.InstanceKey",
+            "muster.v1.MaintenanceScope",
             "muster.v1.NumberRange",
             "muster.v1.ReadOptions",
             "muster.v1.EventFilter");

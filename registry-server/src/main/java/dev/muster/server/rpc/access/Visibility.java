@@ -7,6 +7,7 @@ import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.keyspace.Keyspace;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
+import dev.muster.v1.MaintenanceScope;
 import dev.muster.v1.Permission;
 
 /** Decides which parts of a list a caller may see. Uses the current rules, also for historical data. Immutable. */
@@ -24,7 +25,7 @@ public record Visibility(AccessControl access, String identity) {
     }
 
     /**
-     * An event about an instance or a keyspace contains data of it. Every client needs the event of a restore, to recognise the
+     * An event about an instance or a keyspace contains data of it. Maintenance is visible as in its list. Every client needs the event of a restore, to recognise the
      * successor of its cluster. All other events need the permission for events.
      */
     public boolean includes(Event event) {
@@ -37,6 +38,12 @@ public record Visibility(AccessControl access, String identity) {
                     Permission.PERMISSION_READ,
                     Resource.service(
                             event.getKey().getNamespace(), event.getKey().getService()));
+        }
+        if (event.hasMaintenance()) {
+            MaintenanceScope scope = event.getMaintenance().getScope();
+            return scope.getHost().isEmpty()
+                    ? includes(scope.getNamespace(), scope.getService())
+                    : access.allowsAny(identity, Permission.PERMISSION_READ);
         }
         return event.getKeyspace().isEmpty()
                 ? access.allowsAny(identity, Permission.PERMISSION_EVENTS)

@@ -8,9 +8,9 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.name.HostNames;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
-import dev.muster.server.history.HostMatching;
 import dev.muster.server.rpc.access.Visibility;
 import dev.muster.v1.Header;
 import dev.muster.v1.Instance;
@@ -98,6 +98,6 @@ final class InstancePages {
     private boolean isAtHost(Instance instance) {
         return request.getHost().isEmpty()
                 || instance.getEndpointsList().stream()
-                        .anyMatch(endpoint -> HostMatching.same(endpoint.getHost(), request.getHost()));
+                        .anyMatch(endpoint -> HostNames.same(endpoint.getHost(), request.getHost()));
     }
 }

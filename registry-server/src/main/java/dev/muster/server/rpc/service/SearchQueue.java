@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Limits the searches in the event log that run at once, because nobody knows before how much a search finds. All searches share one
+ * Limits the searches in the event log or in all instances that run at once, because nobody knows before how much a search finds. All searches share one
  * thread, so the limit costs no throughput. Thread-safe.
  */
 final class SearchQueue {
@@ -53,8 +53,7 @@ final class SearchQueue {
         }
         if (waiting.size() == MAX_WAITING) {
             throw ReplicaException.of(
-                    Reason.REASON_UNAVAILABLE,
-                    MAX_WAITING + " searches in the events already wait at this node; try again");
+                    Reason.REASON_UNAVAILABLE, MAX_WAITING + " searches already wait at this node; try again");
         }
         CompletableFuture<Void> turn = new CompletableFuture<>();
         waiting.add(turn);

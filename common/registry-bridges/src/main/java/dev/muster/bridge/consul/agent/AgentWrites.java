@@ -2,6 +2,7 @@
 package dev.muster.bridge.consul.agent;
 
 import dev.muster.bridge.BridgeCaller;
+import dev.muster.bridge.Instances;
 import dev.muster.bridge.consul.CheckStatus;
 import dev.muster.bridge.consul.ConsulEntry;
 import dev.muster.core.RegistryState;
@@ -20,7 +21,6 @@ import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.RevokeLeaseRequest;
 import dev.muster.v1.Status;
-import dev.muster.v1.UpdateRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +37,8 @@ import java.util.function.Supplier;
  *
  * <p>An instance without a TTL has no lease, see {@link ProbedRegistration}.
  *
- * <p>Maintenance is the status DRAINING, whoever has set it. Heartbeats and registrations leave it as it is.
+ * <p>The maintenance mode of Consul is the stored status DRAINING, whoever has set it. Heartbeats and registrations leave it as it is. The
+ * maintenance of this registry is separate, and no client of Consul ends it.
  *
  * <p>Clients repeat a call that takes too long. So that this does not add to an overload, a call that its client has given up gets no
  * lease, and a registration that changes nothing only renews the leases.
@@ -86,7 +87,7 @@ final class AgentWrites {
             }
             Registered current = before.get();
             Supplier<CompletableFuture<Void>> register =
-                    () -> register(posted, current.record().status(), current.checkStatus(state));
+                    () -> register(posted, current.record().storedStatus(), current.checkStatus(state));
             boolean isSame = posted.equalsRegistered(current, state) && Agent.owns(state, caller.identity(), current);
             return (isSame ? renew(current) : CompletableFuture.completedFuture(false))
                     .thenCompose(renewed -> renewed ? done() : replace(current, posted, register));
@@ -227,7 +228,7 @@ final class AgentWrites {
         if (ended.contains(check.lease())) {
             return grant(check.ttlMillis()).thenCompose(lease -> update(current, status, entry.with(lease, reported)));
         }
-        return status == current.record().status() && reported == check.reported()
+        return status == current.record().storedStatus() && reported == check.reported()
                 ? done()
                 : update(current, status, entry.with(check.lease(), reported));
     }
@@ -239,10 +240,7 @@ final class AgentWrites {
     private CompletableFuture<Void> update(Registered instance, Status status, ConsulEntry entry) {
         return caller.call(
                         RegistryGrpc.getUpdateMethod(),
-                        UpdateRequest.newBuilder()
-                                .setKey(instance.record().key().toProto())
-                                .setExpectedModifyRevision(instance.record().modifyRevision())
-                                .setStatus(status)
+                        Instances.update(instance.record(), status)
                                 .setMetadata(Metadata.newBuilder()
                                         .putAllEntries(
                                                 instance.record().toInstance().getMetadataMap())

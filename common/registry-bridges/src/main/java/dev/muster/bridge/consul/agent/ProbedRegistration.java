@@ -36,8 +36,8 @@ final class ProbedRegistration {
         Instance.Builder next = posted.with(posted.firstStatus(), posted.entry()).toBuilder();
         Validation.forFeatureLevel(state.featureLevel())
                 .register(request(next.clone().putMetadata(CheckResult.METADATA_KEY, LONGEST_RESULT)));
-        Optional<Instance> same =
-                before.map(known -> known.record().toInstance()).filter(known -> hasSameCheck(known, next.build()));
+        Optional<Instance> same = before.map(known -> known.record().withoutMaintenance())
+                .filter(known -> hasSameCheck(known, next.build()));
         if (same.isEmpty()) {
             requireChecker(state, posted.name().service());
             if (before.filter(Registered::isInMaintenance).isPresent()) {

@@ -54,7 +54,7 @@ public record Registered(InstanceRecord record, ConsulEntry entry) {
 
     /** Whether the check has had no heartbeat in its TTL, and the status does not say so yet. An instance that drains goes on draining. */
     public boolean isOverdue(RegistryState state) {
-        return isMissed(state) && record.status() != Status.STATUS_DOWN && !isInMaintenance();
+        return isMissed(state) && record.storedStatus() != Status.STATUS_DOWN && !isInMaintenance();
     }
 
     boolean hasTtl() {
@@ -62,7 +62,7 @@ public record Registered(InstanceRecord record, ConsulEntry entry) {
     }
 
     boolean isInMaintenance() {
-        return record.status() == Status.STATUS_DRAINING;
+        return record.storedStatus() == Status.STATUS_DRAINING;
     }
 
     /** The status of the check. Outside of maintenance, it agrees with the status of the instance. */
@@ -76,7 +76,7 @@ public record Registered(InstanceRecord record, ConsulEntry entry) {
         if (isInMaintenance()) {
             return isMissed(state) ? CheckStatus.CRITICAL : entry.check().reported();
         }
-        return record.status() == Status.STATUS_UP ? entry.servingStatus() : CheckStatus.CRITICAL;
+        return record.storedStatus() == Status.STATUS_UP ? entry.servingStatus() : CheckStatus.CRITICAL;
     }
 
     private boolean isMissed(RegistryState state) {

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-final class LeaseSweeperTest {
+final class SweeperTest {
     private static final int TTL = 10_000;
 
     private final SingleReplica real = Replicas.inline();
@@ -25,7 +25,7 @@ final class LeaseSweeperTest {
 
     @Test
     void whatOneCommandLeavesIsRemovedByTheNextOnes() {
-        LeaseSweeper.start(replica, loop);
+        Sweeper.start(replica, loop, () -> 0);
         endLeaseWith(3 * Limits.MAX_REMOVALS_PER_COMMAND);
         assertThat(real.state().catalog().instanceCount()).isPositive();
 
@@ -37,7 +37,7 @@ final class LeaseSweeperTest {
 
     @Test
     void commandWhoseOutcomeIsUnknownIsRepeated() {
-        LeaseSweeper.start(replica, loop);
+        Sweeper.start(replica, loop, () -> 0);
         endLeaseWith(2 * Limits.MAX_REMOVALS_PER_COMMAND);
         replica.answerNextSubmit(CompletableFuture.failedFuture(
                 ReplicaException.of(Reason.REASON_UNKNOWN_OUTCOME, "scripted: unknown outcome")));
@@ -53,7 +53,7 @@ final class LeaseSweeperTest {
     void newLeaderGoesOn() {
         endLeaseWith(2 * Limits.MAX_REMOVALS_PER_COMMAND);
         real.loseLeadership("node-2", "127.0.0.1:1").join();
-        LeaseSweeper.start(replica, loop);
+        Sweeper.start(replica, loop, () -> 0);
         loop.run();
         assertThat(replica.submitted()).noneMatch(Command::hasSweepLeases);
 

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.lease;
+
+import dev.muster.core.RegistryState;
+import dev.muster.core.maintenance.Maintenances;
+import dev.muster.internal.v1.AdvanceMaintenance;
+import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.Stamp;
+import dev.muster.internal.v1.SweepLeases;
+import dev.muster.server.replica.Leadership;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.task.EventLoop;
+import dev.muster.server.task.OnDemandTimer;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes on the leader what one command could not: it removes the remaining instances of ended leases, and carries the start or end of
+ * maintenance to the remaining instances. It also ends maintenance whose time is over.
+ *
+ * <p>Each command changes a limited number of instances. The next command follows after the last one was applied, so that other writes
+ * are not delayed for long. The commands contain no instance ids and can be repeated safely. All work is confined to the event loop.
+ */
+public final class Sweeper implements ReplicaListener {
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    private final Replica replica;
+    private final EventLoop loop;
+    private final LongSupplier epochMillis;
+    private final OnDemandTimer ends;
+    private boolean sweeping;
+
+    /** Confined to the thread that applies the log. */
+    private Maintenances seen = Maintenances.empty();
+
+    private Sweeper(Replica replica, EventLoop loop, LongSupplier epochMillis) {
+        this.replica = replica;
+        this.loop = loop;
+        this.epochMillis = epochMillis;
+        this.ends = new OnDemandTimer(loop, INTERVAL, this::sweep, this::awaitsEnd);
+    }
+
+    /** Starts a sweeper. It runs until the event loop is closed. {@code epochMillis} is the clock of the stamps. */
+    public static void start(Replica replica, EventLoop loop, LongSupplier epochMillis) {
+        Sweeper sweeper = new Sweeper(replica, loop, epochMillis);
+        replica.addListener(sweeper);
+        loop.execute(sweeper::sweep);
+    }
+
+    @Override
+    public void onApplied(RegistryState state) {
+        if (state.leases().hasEndedLeases() || state.maintenance() != seen) {
+            seen = state.maintenance();
+            loop.execute(this::sweep);
+        }
+    }
+
+    @Override
+    public void onLeadership(Leadership leadership) {
+        loop.execute(this::sweep);
+    }
+
+    private boolean awaitsEnd() {
+        return replica.leadership().leads() && replica.state().maintenance().hasTimed();
+    }
+
+    private void sweep() {
+        if (awaitsEnd()) {
+            ends.start();
+        }
+        Leadership leadership = replica.leadership();
+        Command.Builder command = sweeping || !leadership.leads() ? null : next(replica.state());
+        if (command == null) {
+            return;
+        }
+        sweeping = true;
+        Stamp.Builder stamp = Stamp.newBuilder()
+                .setTerm(leadership.term())
+                .setNode(replica.node())
+                .setPrincipal(replica.node());
+        var unused = replica.submit(command.setStamp(stamp).build())
+                .whenComplete((result, failure) -> loop.execute(() -> {
+                    sweeping = false;
+                    if (failure == null && !result.hasError()) {
+                        sweep();
+                    } else {
+                        loop.schedule(INTERVAL, this::sweep);
+                    }
+                }));
+    }
+
+    /** Dead instances come first, because they get calls until they are removed. */
+    private Command.@Nullable Builder next(RegistryState state) {
+        if (state.leases().hasEndedLeases()) {
+            return Command.newBuilder().setSweepLeases(SweepLeases.getDefaultInstance());
+        }
+        Maintenances maintenance = state.maintenance();
+        return maintenance.firstPending() == null && maintenance.firstDue(epochMillis.getAsLong()) == null
+                ? null
+                : Command.newBuilder().setAdvanceMaintenance(AdvanceMaintenance.getDefaultInstance());
+    }
+}
