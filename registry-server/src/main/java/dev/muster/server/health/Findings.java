@@ -9,12 +9,14 @@ import java.util.List;
  *
  * @param unreachable ports of other members that do not answer this node
  * @param warnings one sentence each
+ * @param urgentWarnings those of the warnings that can mean that requests are refused already
  */
-public record Findings(List<UnreachablePort> unreachable, List<String> warnings) {
-    static final Findings NONE = new Findings(List.of(), List.of());
+public record Findings(List<UnreachablePort> unreachable, List<String> warnings, List<String> urgentWarnings) {
+    static final Findings NONE = new Findings(List.of(), List.of(), List.of());
 
     public Findings {
         unreachable = List.copyOf(unreachable);
         warnings = List.copyOf(warnings);
+        urgentWarnings = List.copyOf(urgentWarnings);
     }
 }

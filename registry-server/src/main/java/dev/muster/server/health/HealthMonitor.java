@@ -123,7 +123,7 @@ public final class HealthMonitor implements AutoCloseable {
             selfProbe.run();
             peers.run();
             checkMemory.run();
-            node.health.setFindings(new Findings(peers.unreachable(), warnings()));
+            node.health.setFindings(findings());
             slowDisk.check(isLeader(), peers.diskMillis());
         });
     }
@@ -140,13 +140,12 @@ public final class HealthMonitor implements AutoCloseable {
                 .build();
     }
 
-    private List<String> warnings() {
-        return Stream.of(
-                        node.warnings.get(),
-                        peers.warnings(),
-                        MemoryWarnings.of(node.replica.state(), node.health.memory(), isLeader()))
+    private Findings findings() {
+        List<String> memory = MemoryWarnings.of(node.replica.state(), node.health.memory(), isLeader());
+        List<String> all = Stream.of(node.warnings.get(), peers.warnings(), memory)
                 .flatMap(List::stream)
                 .toList();
+        return new Findings(peers.unreachable(), all, memory);
     }
 
     private void propose(SetQuota quota) {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Describes a quota or a heap that is nearly full, for the status of a node. The console knows the first words. Stateless. */
+/** Describes a quota or a heap that is nearly full, for the status of a node. Stateless. */
 final class MemoryWarnings {
     private static final int WARNING_PERCENT = 70;
     private static final int NAMED_SERVICES = 3;

@@ -51,6 +51,7 @@ export type NodeStatus = {
   version: string;
   certificateExpires?: string;
   warnings: string[];
+  urgentWarnings: string[];
   unreachablePorts: { node: string; address: string }[];
 };
 export type Member = { node: string; address: string; status?: NodeStatus; problem?: string };

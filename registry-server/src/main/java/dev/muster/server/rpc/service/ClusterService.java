@@ -219,6 +219,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .setSupportedFeatureLevel(Limits.FEATURE_LEVEL)
                 .addAllUnreachablePorts(findings.unreachable())
                 .addAllWarnings(findings.warnings())
+                .addAllUrgentWarnings(findings.urgentWarnings())
                 .setQuotaBytes(memory.quotaOf(state).bytes())
                 .setQuotaUsedBytes(state.usedBytes())
                 .setHeapBytes(memory.heap().maxBytes())

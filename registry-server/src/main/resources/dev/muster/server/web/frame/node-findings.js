@@ -7,9 +7,6 @@ import { lacksMajority } from '../data/members.js';
 /** More changes of the leader in 15 minutes are a problem. The alert for Prometheus has the same limit. */
 const MAX_LEADER_CHANGES = 3;
 
-/** The warnings of `MemoryWarnings`. Unlike the others, they can mean that requests are refused already. */
-const LOW_MEMORY = /^(the memory quota is|its heap is|its data takes) /;
-
 /**
  * Returns all findings, the most important one first. Each has a level, a sentence, and the next step if there is one.
  * The level "off" does not affect the cluster yet. `leaderChanges` is their number in the last 15 minutes.
@@ -33,7 +30,10 @@ export function nodeFindings(nodes, leaderChanges) {
   ]);
   /** @type {Finding[]} */
   const allNotes = answering.flatMap(({ node, status }) =>
-    status.warnings.map((warning) => ({ level: LOW_MEMORY.test(warning) ? 'warn' : 'off', text: `${node}: ${warning}` })),
+    status.warnings.map((warning) => ({
+      level: status.urgentWarnings.includes(warning) ? 'warn' : 'off',
+      text: `${node}: ${warning}`,
+    })),
   );
   const problems = grouped(allProblems, nodes);
   const notes = grouped(allNotes, nodes);
