@@ -2,11 +2,13 @@
 package dev.muster.status;
 
 import com.google.protobuf.Any;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import dev.muster.v1.Error;
+import dev.muster.v1.ErrorKind;
 import dev.muster.v1.Reason;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -14,8 +16,8 @@ import io.grpc.protobuf.StatusProto;
 import java.util.Optional;
 
 /**
- * Converts errors of the registry to gRPC statuses and back without loss. A status carries the reason, the leader and the
- * incarnation of an error as {@code google.rpc.ErrorInfo}. Stateless.
+ * Converts errors of the registry to gRPC statuses and back without loss. A status carries the reason and the other fields
+ * of an error as {@code google.rpc.ErrorInfo}. Stateless.
  */
 public final class ErrorStatus {
     private static final String DOMAIN = "muster.dev";
@@ -23,6 +25,7 @@ public final class ErrorStatus {
     private static final String INCARNATION = "incarnation";
     private static final String RETRY_AFTER = "retry_after_millis";
     private static final String QUOTA = "quota";
+    private static final String KIND = "kind";
 
     /** An election takes longer than a request, so an earlier retry is useless. */
     private static final int UNAVAILABLE_MILLIS = 100;
@@ -45,6 +48,9 @@ public final class ErrorStatus {
         }
         if (!error.getQuota().isEmpty()) {
             info.putMetadata(QUOTA, error.getQuota());
+        }
+        if (error.getKind() != ErrorKind.ERROR_KIND_UNSPECIFIED) {
+            info.putMetadata(KIND, error.getKind().name());
         }
         Status.Code code = code(error.getReason());
         com.google.rpc.Status.Builder status = com.google.rpc.Status.newBuilder()
@@ -92,10 +98,17 @@ public final class ErrorStatus {
                     .setIncarnation(Long.parseUnsignedLong(info.getMetadataOrDefault(INCARNATION, "0")))
                     .setRetryAfterMillis(Integer.parseUnsignedInt(info.getMetadataOrDefault(RETRY_AFTER, "0")))
                     .setQuota(info.getMetadataOrDefault(QUOTA, ""))
+                    .setKind(kind(info.getMetadataOrDefault(KIND, "")))
                     .build());
         } catch (InvalidProtocolBufferException | IllegalArgumentException unknown) {
             return Optional.empty();
         }
+    }
+
+    /** The error is valid without its kind, which may be one of a newer release. */
+    private static ErrorKind kind(String name) {
+        EnumValueDescriptor known = ErrorKind.getDescriptor().findValueByName(name);
+        return known == null ? ErrorKind.ERROR_KIND_UNSPECIFIED : ErrorKind.valueOf(known);
     }
 
     private static Status.Code code(Reason reason) {

@@ -16,6 +16,9 @@ public final class Limits {
      */
     public static final int FEATURE_LEVEL = 5;
 
+    /** From this level on, events and errors have fields for the details that earlier levels have only in their texts. */
+    public static final int DETAILS_FEATURE_LEVEL = 5;
+
     /** Maximum length of a namespace, a service name and an instance id. */
     public static final int MAX_NAME_CHARS = 128;
 

@@ -6,6 +6,7 @@ import dev.muster.core.keyspace.KeyspaceSpec;
 import dev.muster.core.keyspace.Uint128;
 import dev.muster.core.name.InstanceName;
 import dev.muster.v1.Error;
+import dev.muster.v1.ErrorKind;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
 
@@ -35,8 +36,13 @@ public final class Rejection extends RuntimeException {
         return error.getReason();
     }
 
-    public Result toResult() {
-        return Result.newBuilder().setError(error).build();
+    /** The result of a command. All nodes have to agree on it, so it has only the fields of the active level. */
+    public Result toResult(int featureLevel) {
+        Error.Builder known = error.toBuilder();
+        if (featureLevel < Limits.DETAILS_FEATURE_LEVEL) {
+            known.clearKind();
+        }
+        return Result.newBuilder().setError(known).build();
     }
 
     /** A rejection with nothing but a reason and a message. */
@@ -132,7 +138,12 @@ public final class Rejection extends RuntimeException {
     }
 
     public static Rejection lockNotFound(String lock, String cause) {
-        return of(Reason.REASON_NOT_FOUND, "lock " + lock + ": " + cause);
+        return withKind(Reason.REASON_NOT_FOUND, ErrorKind.ERROR_KIND_LOCK_NOT_HELD, "lock " + lock + ": " + cause);
+    }
+
+    /** No role of the caller has the permission. */
+    public static Rejection missingPermission(String message) {
+        return withKind(Reason.REASON_PERMISSION_DENIED, ErrorKind.ERROR_KIND_MISSING_PERMISSION, message);
     }
 
     public static Rejection revisionConflict(InstanceName key, long expected, long modified, long registered) {
@@ -245,6 +256,14 @@ public final class Rejection extends RuntimeException {
     public Rejection withPrefix(String part) {
         return new Rejection(
                 error.toBuilder().setMessage(part + ": " + error.getMessage()).build());
+    }
+
+    private static Rejection withKind(Reason reason, ErrorKind kind, String message) {
+        return new Rejection(Error.newBuilder()
+                .setReason(reason)
+                .setKind(kind)
+                .setMessage(message)
+                .build());
     }
 
     private static Rejection withIncarnation(Reason reason, String message, long incarnation) {

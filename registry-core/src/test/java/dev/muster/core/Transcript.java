@@ -17,12 +17,15 @@ import dev.muster.core.lock.LockHold;
 import dev.muster.core.session.Session;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.v1.Error;
+import dev.muster.v1.ErrorKind;
 import dev.muster.v1.Event;
 import dev.muster.v1.Header;
 import dev.muster.v1.Instance;
 import dev.muster.v1.NumberRange;
 import dev.muster.v1.Pair;
+import dev.muster.v1.Restore;
 import dev.muster.v1.Result;
+import dev.muster.v1.UpdateKind;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -33,12 +36,14 @@ import java.util.regex.Pattern;
 /**
  * Executes the lines of a transcript and describes the outcomes as text. Besides the commands of
  * {@link TranscriptLanguage} it executes {@code lookup web}, {@code leases}, {@code holds}, {@code sessions}, {@code ledger invoice},
- * {@code clock} and {@code restart}, which replaces the state by its snapshot.
+ * {@code clock}, {@code details}, which shows the fields for programs in the outcome of the last command, and {@code restart}, which
+ * replaces the state by its snapshot.
  */
 final class Transcript {
     private static final Pattern WORDS = Pattern.compile("\\s+");
 
     private RegistryState state = RegistryState.empty();
+    private String details = "";
 
     /** Executes the line and describes its outcome. */
     String execute(String line) {
@@ -54,6 +59,7 @@ final class Transcript {
                 output.append("start + ")
                         .append(state.clockMillis() - Commands.START_MILLIS)
                         .append(" ms\n");
+            case "details" -> output.append(details);
             case "restart" -> restart(output);
             default -> apply(line, output);
         }
@@ -65,10 +71,35 @@ final class Transcript {
         long before = state.revision();
         Outcome outcome = Registry.apply(state, TranscriptLanguage.parse(state, line));
         state = outcome.state();
+        details = details(outcome);
         describe(outcome.result(), before, output);
         for (EventRecord event : outcome.events()) {
             describe(event.toEvent(), output);
         }
+    }
+
+    private static String details(Outcome outcome) {
+        StringBuilder output = new StringBuilder();
+        ErrorKind kind = outcome.result().getError().getKind();
+        if (kind != ErrorKind.ERROR_KIND_UNSPECIFIED) {
+            output.append(kind).append('\n');
+        }
+        for (EventRecord record : outcome.events()) {
+            Event event = record.toEvent();
+            if (event.hasRestore()) {
+                Restore restore = event.getRestore();
+                output.append(
+                        "epoch " + restore.getEpochOrdinal() + " from " + restore.getBackupClusterId() + ", epoch "
+                                + restore.getBackupEpochOrdinal() + ", revision " + restore.getBackupRevision() + "\n");
+            }
+            if (event.getLeaderTimeMillis() != 0) {
+                output.append("leader at " + event.getLeaderTimeMillis() + "\n");
+            }
+            if (event.getUpdate() != UpdateKind.UPDATE_KIND_UNSPECIFIED) {
+                output.append(event.getUpdate()).append('\n');
+            }
+        }
+        return output.toString();
     }
 
     private void describe(Result result, long before, StringBuilder output) {

@@ -8,7 +8,6 @@ import dev.muster.core.access.RequestDefinition;
 import dev.muster.core.access.RequestDefinitions;
 import dev.muster.core.access.Resource;
 import dev.muster.v1.Permission;
-import dev.muster.v1.Reason;
 import java.util.List;
 
 /** Rejects requests whose caller lacks the required permission. Stateless, thus thread-safe. */
@@ -46,8 +45,7 @@ public final class AccessGate {
     }
 
     private static Rejection denied(String identity, Permission permission, String resource) {
-        return Rejection.of(
-                Reason.REASON_PERMISSION_DENIED,
+        return Rejection.missingPermission(
                 (identity.isEmpty() ? "a caller without credentials" : "principal " + identity)
                         + " lacks the permission " + permission.name().substring(PERMISSION_PREFIX) + resource
                         + "; nothing was executed; ask an operator for a role that grants it");

@@ -259,7 +259,12 @@ final class Draft {
 
     /** Emits an event about an instance that is added or changed, with its new status. */
     void emit(EventType type, String cause, InstanceName key, InstanceRecord instance, UndoRecord undo) {
-        emit(type, cause, key, instance.incarnation(), instance.lease(), undo).setStatus(instance.status());
+        EventDraft event = emit(type, cause, key, instance.incarnation(), instance.lease(), undo)
+                .setStatus(instance.status());
+        InstanceRecord before = undo.instance();
+        if (type == EventType.EVENT_TYPE_INSTANCE_UPDATED && before != null) {
+            event.setUpdate(before.toInstance(), instance.toInstance());
+        }
     }
 
     /** How many more instances this command may remove together with their leases. */
@@ -378,13 +383,14 @@ final class Draft {
                             EventType.EVENT_TYPE_CLOCK_JUMP,
                             "the leader's clock went from " + base.clockMillis() + " to " + stamp.getTimeMillis()
                                     + " ms; taken as " + clockMillis)
-                    .setActor(stamp.getNode());
+                    .setActor(stamp.getNode())
+                    .setLeaderTimeMillis(stamp.getTimeMillis());
             Collections.rotate(events, 1);
         }
         EventRecord[] numbered = new EventRecord[events.size()];
         for (int i = 0; i < numbered.length; i++) {
             long sequence = base.events().lastSequence() + i + 1;
-            numbered[i] = events.get(i).toRecord(sequence, nextRevision(), clockMillis, writer);
+            numbered[i] = events.get(i).toRecord(sequence, nextRevision(), clockMillis, base.featureLevel(), writer);
         }
         return List.of(numbered);
     }

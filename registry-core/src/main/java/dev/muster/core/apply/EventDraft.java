@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.apply;
 
+import dev.muster.core.Limits;
 import dev.muster.core.event.EventRecord;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.wire.WireWriter;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.Failover;
+import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
 import dev.muster.v1.MaintenanceRecord;
 import dev.muster.v1.NumberRange;
 import dev.muster.v1.Pair;
+import dev.muster.v1.Restore;
 import dev.muster.v1.Status;
+import dev.muster.v1.UpdateKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +39,9 @@ final class EventDraft {
     private @Nullable Failover failover;
     private @Nullable Pair pair;
     private @Nullable MaintenanceRecord maintenance;
+    private @Nullable Restore restore;
+    private long leaderTimeMillis;
+    private int update;
 
     EventDraft(EventType type, String cause, String actor, long session) {
         this.type = type;
@@ -113,9 +120,33 @@ final class EventDraft {
         return this;
     }
 
-    /** Encodes the event at its position in the event log. */
-    EventRecord toRecord(long sequence, long revision, long timeMillis, WireWriter out) {
+    EventDraft setRestore(Restore restore) {
+        this.restore = restore;
+        return this;
+    }
+
+    EventDraft setLeaderTimeMillis(long leaderTimeMillis) {
+        this.leaderTimeMillis = leaderTimeMillis;
+        return this;
+    }
+
+    /** Sets the kind of an update. */
+    EventDraft setUpdate(Instance before, Instance after) {
+        boolean isInPlace = before.getEndpointsList().equals(after.getEndpointsList())
+                && before.getZone().equals(after.getZone())
+                && before.getVersion().equals(after.getVersion());
+        this.update = isInPlace ? UpdateKind.UPDATE_KIND_IN_PLACE_VALUE : UpdateKind.UPDATE_KIND_REDEPLOYED_VALUE;
+        return this;
+    }
+
+    /** Encodes the event at its position in the event log, with the fields of the active level. */
+    EventRecord toRecord(long sequence, long revision, long timeMillis, int featureLevel, WireWriter out) {
         out.clear();
+        if (featureLevel >= Limits.DETAILS_FEATURE_LEVEL) {
+            out.number(Event.UPDATE_FIELD_NUMBER, update);
+            out.number(Event.LEADER_TIME_MILLIS_FIELD_NUMBER, leaderTimeMillis);
+            out.message(Event.RESTORE_FIELD_NUMBER, restore);
+        }
         out.message(Event.MAINTENANCE_FIELD_NUMBER, maintenance);
         out.message(Event.PAIR_FIELD_NUMBER, pair);
         out.message(Event.FAILOVER_FIELD_NUMBER, failover);

@@ -54,9 +54,9 @@ public final class Registry {
                     ? SessionGate.storeResult(draft, executeOrReject(draft))
                     : draft.outcome(storedResult);
         } catch (Rejection rejection) {
-            return draft.outcome(CommandResult.of(rejection.toResult()));
+            return draft.outcome(CommandResult.of(rejection.toResult(state.featureLevel())));
         } catch (RuntimeException defect) {
-            CommandResult result = CommandResult.of(Rejection.internal(defect).toResult());
+            CommandResult result = CommandResult.of(Rejection.internal(defect).toResult(state.featureLevel()));
             return new Draft(state, command, writer).outcome(result);
         }
     }
@@ -68,7 +68,7 @@ public final class Registry {
             return result;
         } catch (Rejection rejection) {
             draft.rollback();
-            return CommandResult.of(rejection.toResult());
+            return CommandResult.of(rejection.toResult(draft.base().featureLevel()));
         }
     }
 

@@ -7,6 +7,7 @@ import dev.muster.core.lease.Lease;
 import dev.muster.core.session.Sessions;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.v1.EventType;
+import dev.muster.v1.Restore;
 
 /**
  * Starts a new epoch with the state of a backup.
@@ -32,7 +33,7 @@ final class Restoration {
         for (Lease lease : base.leases().all()) {
             draft.leases = draft.leases.with(new Lease(lease.id(), lease.ttlMillis(), 0, 0, lease.owner()));
         }
-        // Clients read the origin of their cluster from this text.
+        // Clients up to 0.4.0 read the origin of their cluster from this text, at each feature level.
         String cause = "epoch " + first.ordinal() + " begins with revision " + base.revision() + " of epoch "
                 + base.epochOrdinal() + " of cluster " + base.clusterId() + "; sessions that ended with that: "
                 + base.sessions().size();
@@ -42,7 +43,13 @@ final class Restoration {
             int locks = RestoredLocks.endAll(draft);
             endUnusedLeases(draft);
             Renumbering.apply(draft);
-            draft.emit(EventType.EVENT_TYPE_RESTORED, cause + "; locks: " + locks + clockWarning(base, timeMillis));
+            draft.emit(EventType.EVENT_TYPE_RESTORED, cause + "; locks: " + locks + clockWarning(base, timeMillis))
+                    .setRestore(Restore.newBuilder()
+                            .setEpochOrdinal(first.ordinal())
+                            .setBackupClusterId(base.clusterId())
+                            .setBackupEpochOrdinal(base.epochOrdinal())
+                            .setBackupRevision(base.revision())
+                            .build());
             RestoredLocks.pause(draft, genesis.getLockPauseMillis());
         }
         KeyspaceChanges.allSessionsEnded(draft, "their session ended with its epoch");
