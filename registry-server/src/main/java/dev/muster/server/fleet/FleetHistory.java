@@ -6,14 +6,13 @@ import com.google.common.collect.Interners;
 import dev.muster.core.Limits;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.status.Details;
 import dev.muster.v1.Coverage;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.Instance;
 import java.time.Duration;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** What the events of the last day say about instances, and how much of that day they cover. Not thread-safe. */
 final class FleetHistory {
@@ -21,11 +20,6 @@ final class FleetHistory {
 
     private static final int MAX_LOSSES = 50_000;
     private static final int MAX_TRANSITIONS = 100_000;
-
-    /** Texts of the core, which feature levels keep fixed. */
-    private static final Pattern CLOCK_JUMP = Pattern.compile(" to (\\d{1,18}) ms");
-
-    private static final String UPDATE_BY_REQUEST = "updated";
 
     private final int maxLosses;
     private final Losses losses;
@@ -76,14 +70,8 @@ final class FleetHistory {
      * start would be days old at once.
      */
     private static long timeOf(Event event, long wallMillis) {
-        if (event.getType() == EventType.EVENT_TYPE_CLOCK_JUMP) {
-            Matcher jump = CLOCK_JUMP.matcher(event.getCause());
-            long leaderMillis = jump.find() ? Long.parseLong(jump.group(1)) : Long.MAX_VALUE;
-            if (leaderMillis <= wallMillis + Limits.MAX_CLOCK_STEP_MILLIS) {
-                return leaderMillis;
-            }
-        }
-        return event.getTimeMillis();
+        long leaderMillis = Details.leaderTimeMillis(event).orElse(Long.MAX_VALUE);
+        return leaderMillis <= wallMillis + Limits.MAX_CLOCK_STEP_MILLIS ? leaderMillis : event.getTimeMillis();
     }
 
     private void gap(String reason, long lastMissing) {
@@ -99,9 +87,7 @@ final class FleetHistory {
         boolean wasLost = losses.counts(name);
         losses.add(name, event, eventMillis, last);
         boolean isLost = losses.counts(name);
-        // Such an update changes neither version nor host.
-        boolean looksTheSame =
-                past.getStatus() == event.getStatus() && event.getCause().equals(UPDATE_BY_REQUEST);
+        boolean looksTheSame = past.getStatus() == event.getStatus() && Details.isUpdateInPlace(event);
         if ((event.hasPast() && !looksTheSame) || wasLost != isLost) {
             timeline.add(new Transition(
                     name, eventMillis, past.getStatus(), event.getStatus(), last.get(), wasLost, isLost));

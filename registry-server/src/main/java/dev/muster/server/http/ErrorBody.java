@@ -2,7 +2,9 @@
 package dev.muster.server.http;
 
 import com.google.gson.JsonObject;
+import dev.muster.status.Details;
 import dev.muster.v1.Error;
+import dev.muster.v1.ErrorKind;
 import dev.muster.v1.Reason;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -11,6 +13,7 @@ import java.util.Locale;
 /** Creates the responses for errors: {@code {"code": …, "message": …, "hint": …}}. Stateless. */
 final class ErrorBody {
     private static final String REASON_PREFIX = "REASON_";
+    private static final String KIND_PREFIX = "ERROR_KIND_";
     private static final String DOCUMENTATION = "GET /v1/openapi.json describes all calls";
 
     private ErrorBody() {}
@@ -20,6 +23,7 @@ final class ErrorBody {
         // Clients of this port do not look for the leader.
         Reason reason = error.getReason() == Reason.REASON_NOT_LEADER ? Reason.REASON_UNAVAILABLE : error.getReason();
         JsonObject body = body(reason.name().substring(REASON_PREFIX.length()), ErrorText.of(error), hint(error));
+        addKind(body, Details.kind(error));
         if (error.getIncarnation() != 0) {
             body.addProperty("incarnation", error.getIncarnation());
         }
@@ -50,10 +54,15 @@ final class ErrorBody {
 
     /** Returns the response for a request that the port refuses whoever sends it. */
     static Response refused(String message, String hint) {
-        return Response.json(
-                HttpResponseStatus.FORBIDDEN,
-                body(Reason.REASON_PERMISSION_DENIED.name().substring(REASON_PREFIX.length()), message, hint)
-                        .toString());
+        JsonObject body = body(Reason.REASON_PERMISSION_DENIED.name().substring(REASON_PREFIX.length()), message, hint);
+        addKind(body, ErrorKind.ERROR_KIND_FOREIGN_ORIGIN);
+        return Response.json(HttpResponseStatus.FORBIDDEN, body.toString());
+    }
+
+    private static void addKind(JsonObject body, ErrorKind kind) {
+        if (kind != ErrorKind.ERROR_KIND_UNSPECIFIED) {
+            body.addProperty("kind", kind.name().substring(KIND_PREFIX.length()));
+        }
     }
 
     private static JsonObject body(String code, String message, String hint) {
@@ -102,7 +111,7 @@ final class ErrorBody {
                 "send a valid token (Authorization: Bearer TOKEN), or use a client certificate";
             case REASON_PERMISSION_DENIED -> "ask an operator for a role with this permission";
             case REASON_NOT_FOUND, REASON_SESSION_UNKNOWN ->
-                error.getMessage().startsWith("lock ")
+                Details.kind(error) == ErrorKind.ERROR_KIND_LOCK_NOT_HELD
                         ? "do not repeat the request; GET /v1/locks shows who holds the lock now"
                         : "check the name, and the namespace of a service";
             case REASON_LEASE_UNKNOWN -> "grant a new lease and register again";

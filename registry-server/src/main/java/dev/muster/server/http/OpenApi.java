@@ -27,6 +27,7 @@ final class OpenApi {
     private static final String ERROR = """
         {"type": "object", "required": ["code", "message", "hint"], "properties": {
           "code": {"type": "string", "description": "for programs, such as LEASE_UNKNOWN"},
+          "kind": {"type": "string", "description": "tells some errors with the same code apart, such as LOCK_NOT_HELD"},
           "message": {"type": "string"},
           "hint": {"type": "string", "description": "the next step"},
           "incarnation": {"type": "integer", "format": "int64", "description": "of the newer process, if there is one"},

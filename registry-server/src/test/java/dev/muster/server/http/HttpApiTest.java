@@ -460,6 +460,13 @@ final class HttpApiTest {
     }
 
     @Test
+    void refusalOfAnOriginHasItsOwnKind() {
+        HttpRequest.Builder foreign = request("PUT", "/v1/keyspaces/a", "").header("Origin", "null");
+
+        assertThat(send(foreign.build()).body()).contains("\"kind\":\"FOREIGN_ORIGIN\"");
+    }
+
+    @Test
     void optionsListsTheMethodsOfAPath() {
         HttpResponse<String> options = send("OPTIONS", "/v1/services/a/b", "");
         assertThat(options.statusCode()).isEqualTo(200);
