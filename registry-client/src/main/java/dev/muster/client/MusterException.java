@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #reason} is the kind of the failure. {@link #fate} says whether the request was executed, and therefore
  * whether it is safe to repeat.
  *
+ * <p>A node that is unreachable because of the settings for TLS counts as {@link Reason#UNAVAILABLE}. The problem of a view and the
+ * failure of a listing or a status then have a {@link javax.net.ssl.SSLHandshakeException} among their causes.
+ *
  * <p>For wrong use, methods of the client also throw {@link IllegalArgumentException}, {@link IllegalStateException}
  * and {@link NullPointerException}.
  */

@@ -2,7 +2,10 @@
 package dev.muster.sync.sites;
 
 import dev.muster.client.MusterException;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * A failed call to another site, in the terms of the file of sites. Immutable.
@@ -11,10 +14,6 @@ import java.util.regex.Pattern;
  * @param isRejection whether a node was reached, but one side does not accept the other. Waiting does not help then
  */
 public record SiteFailure(String text, boolean isRejection) {
-    /** The client reports these as an unavailable node, so only the text tells them from an outage. */
-    private static final Pattern TLS_REJECTION =
-            Pattern.compile("the node (accepts only TLS|does not use TLS|is not accepted|does not accept this client)");
-
     /** The options and variables that the client advises belong to the local cluster. */
     private static final Pattern ALL_OPTIONS = Pattern.compile("--cacert, --cert [^)]*");
 
@@ -28,6 +27,12 @@ public record SiteFailure(String text, boolean isRejection) {
                 AUTHORITY_OPTION.matcher(text).replaceAll("'cacert'" + PLACE),
                 failure.reason() == MusterException.Reason.UNAUTHENTICATED
                         || failure.reason() == MusterException.Reason.PERMISSION_DENIED
-                        || TLS_REJECTION.matcher(text).find());
+                        || isTlsRejection(failure));
+    }
+
+    /** The client reports these as an unavailable node, so only the cause tells them from an outage. */
+    private static boolean isTlsRejection(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(SSLHandshakeException.class::isInstance);
     }
 }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.connection;
 
+import dev.muster.status.Details;
 import dev.muster.v1.Event;
 import dev.muster.v1.Header;
+import dev.muster.v1.Restore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,19 +48,15 @@ record ClusterLineage(
      * @param timeMillis when the new epoch began, on the registry clock
      */
     record Origin(List<String> ancestors, long timeMillis) {
-        /** The cause is part of the replicated state, so it is the same in all releases. */
-        private static final Pattern CAUSE =
-                Pattern.compile("epoch (\\d+) begins with revision \\d+ of epoch \\d+ of cluster ([^;]+);.*");
-
         /** Reads the events of the type {@code RESTORED}, oldest first. Empty if the last one has begun another epoch. */
         static Optional<Origin> of(List<Event> restores, long ordinal) {
             List<String> ancestors = new ArrayList<>();
             Event own = null;
             for (Event restored : restores) {
-                Matcher cause = CAUSE.matcher(restored.getCause());
-                if (cause.matches()) {
-                    ancestors.add(0, cause.group(2));
-                    own = cause.group(1).equals(Long.toString(ordinal)) ? restored : null;
+                Optional<Restore> restore = Details.restore(restored);
+                if (restore.isPresent()) {
+                    ancestors.add(0, restore.get().getBackupClusterId());
+                    own = restore.get().getEpochOrdinal() == ordinal ? restored : null;
                 }
             }
             return Optional.ofNullable(own).map(event -> new Origin(List.copyOf(ancestors), event.getTimeMillis()));

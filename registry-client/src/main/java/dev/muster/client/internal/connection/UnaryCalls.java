@@ -330,8 +330,8 @@ public final class UnaryCalls {
                                 }
                             }),
                             // The request itself has not been sent.
-                            failure -> attemptFailed(new CallFailure(
-                                    failure.error(), failure.answered(), false, failure.certificateRefused()))));
+                            failure -> attemptFailed(
+                                    new CallFailure(failure.error(), failure.answered(), false, failure.tls()))));
         }
 
         private void sendRequest() {
@@ -482,7 +482,9 @@ public final class UnaryCalls {
                                     failure.describe(address)
                                             + (hasLongAnswer
                                                     ? "; a long answer had begun to arrive, so raise the timeout"
-                                                    : "")));
+                                                    : ""),
+                                    0,
+                                    failure.cause()));
         }
     }
 

@@ -11,6 +11,7 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Optional;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +27,20 @@ public final class ErrorMapper {
      * @param error the error in the registry's form
      * @param answered whether the registry reported the error; otherwise the connection failed
      * @param delivered whether the request may have reached a node
-     * @param certificateRefused whether the node did not accept the certificate of this client
+     * @param tls why the handshake of TLS has failed; null if it has not
      */
-    public record CallFailure(Error error, boolean answered, boolean delivered, boolean certificateRefused) {
+    public record CallFailure(
+            Error error,
+            boolean answered,
+            boolean delivered,
+            @Nullable TlsFailure tls) {
         public CallFailure(Error error, boolean answered, boolean delivered) {
-            this(error, answered, delivered, false);
+            this(error, answered, delivered, null);
         }
 
         /** Returns whether the registry refuses this client, so that another node will probably refuse it, too. */
         public boolean isRefusal() {
-            return certificateRefused
+            return (tls != null && tls.kind() == TlsFailure.Kind.CLIENT_REFUSED)
                     || (answered
                             && (error.getReason() == Reason.REASON_UNAUTHENTICATED
                                     || error.getReason() == Reason.REASON_PERMISSION_DENIED));
@@ -43,7 +48,14 @@ public final class ErrorMapper {
 
         /** Returns the exception for callers whose request was not executed. */
         public MusterException exception(String address) {
-            return new MusterException(reason(error.getReason()), Fate.NOT_APPLIED, describe(address));
+            return new MusterException(reason(error.getReason()), Fate.NOT_APPLIED, describe(address), 0, cause());
+        }
+
+        /** Returns the cause for a {@link MusterException}: there is one if client and node do not accept each other's TLS. */
+        public @Nullable SSLHandshakeException cause() {
+            return tls == null || tls.kind() == TlsFailure.Kind.OTHER
+                    ? null
+                    : new SSLHandshakeException(error.getMessage());
         }
 
         /** Returns a description for people that names the node. */
@@ -92,8 +104,11 @@ public final class ErrorMapper {
         Status status = Status.fromThrowable(thrown);
         String connectFailure = connectFailure(thrown);
         if (connectFailure != null) {
-            return new CallFailure(
-                    error(Reason.REASON_UNAVAILABLE, connectFailure), false, false, TlsFailure.isRefusal(thrown));
+            return new CallFailure(error(Reason.REASON_UNAVAILABLE, connectFailure), false, false);
+        }
+        TlsFailure tls = TlsFailure.of(thrown).orElse(null);
+        if (tls != null) {
+            return new CallFailure(error(Reason.REASON_UNAVAILABLE, firstLine(tls.explanation())), false, false, tls);
         }
         boolean delivered = status.getCode() != Status.Code.UNIMPLEMENTED;
         return new CallFailure(error(reason(status.getCode()), detail(status)), false, delivered);
@@ -151,7 +166,7 @@ public final class ErrorMapper {
                 return "no connection (" + firstLine(String.valueOf(cause.getMessage())) + ")";
             }
         }
-        return TlsFailure.explain(thrown).map(ErrorMapper::firstLine).orElse(null);
+        return null;
     }
 
     private static String detail(Status status) {

@@ -6,8 +6,22 @@ import java.security.cert.CertificateExpiredException;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
-/** Explains why a client and a node could not connect because of TLS. Stateless. */
-final class TlsFailure {
+/**
+ * Why a client and a node could not connect because of TLS. The JDK and Netty tell that only in their messages. Immutable.
+ *
+ * @param explanation what was wrong, and what to configure
+ */
+public record TlsFailure(Kind kind, String explanation) {
+    /** Who has ended the handshake. */
+    public enum Kind {
+        /** The node does not accept the certificate of this client. */
+        CLIENT_REFUSED,
+        /** This client does not accept the certificate of the node, or only one of them uses TLS. */
+        MISMATCH,
+        /** Any other failure, such as a timeout. */
+        OTHER
+    }
+
     private static final String FILES = "--cacert, --cert and --key, or MUSTER_CACERT, MUSTER_CERT and MUSTER_KEY, or"
             + " MusterClient.Builder#tls, or muster.tls with Spring";
 
@@ -18,58 +32,50 @@ final class TlsFailure {
     /** In the message of Netty when the other side does not answer with TLS. */
     private static final String NO_RECORD = "not an SSL/TLS record";
 
-    private TlsFailure() {}
-
-    /**
-     * Returns what was wrong and what to configure; empty if the failure has another cause. The node has not received the
-     * request then.
-     */
-    static Optional<String> explain(Throwable thrown) {
-        Optional<String> explanation = Optional.empty();
+    /** Returns nothing if the failure has another cause than TLS. Otherwise the node has not received the request. */
+    static Optional<TlsFailure> of(Throwable thrown) {
+        Optional<TlsFailure> found = Optional.empty();
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (String.valueOf(cause.getMessage()).contains(TLS_ALERT)) {
-                return Optional.of("the node accepts only TLS (expected: " + FILES + ")");
+                return Optional.of(mismatch("the node accepts only TLS (expected: " + FILES + ")"));
             }
             if (cause instanceof CertificateExpiredException) {
-                return Optional.of("the node is not accepted: " + cause.getMessage());
+                return Optional.of(mismatch("the node is not accepted: " + cause.getMessage()));
             }
             if (cause instanceof CertificateException) {
-                return Optional.of("the certificate of the node is not accepted: " + cause.getMessage()
+                return Optional.of(mismatch("the certificate of the node is not accepted: " + cause.getMessage()
                         + " (expected: one that is valid and signed by an authority in --cacert, MUSTER_CACERT or the"
-                        + " files of MusterClient.Builder#tls, or in muster.tls.ca with Spring)");
+                        + " files of MusterClient.Builder#tls, or in muster.tls.ca with Spring)"));
             }
             if (cause instanceof SSLException failure) {
-                explanation = Optional.of(explain(String.valueOf(failure.getMessage())));
+                found = Optional.of(ofMessage(String.valueOf(failure.getMessage())));
             }
         }
-        return explanation;
+        return found;
     }
 
-    /** Returns whether the node did not accept the certificate of this client. */
-    static boolean isRefusal(Throwable thrown) {
-        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SSLException
-                    && String.valueOf(cause.getMessage()).contains(ALERT)) {
-                return true;
-            }
-        }
-        return false;
+    private static TlsFailure mismatch(String explanation) {
+        return new TlsFailure(Kind.MISMATCH, explanation);
     }
 
-    private static String explain(String message) {
+    private static TlsFailure ofMessage(String message) {
         if (message.contains(NO_RECORD)) {
-            return "the node does not use TLS (expected: tls.mode allow, prefer or require on the node, or a client"
-                    + " without certificates)";
+            return mismatch(
+                    "the node does not use TLS (expected: tls.mode allow, prefer or require on the node, or a client"
+                            + " without certificates)");
         }
         int alert = message.indexOf(ALERT);
         if (alert >= 0) {
-            return "the node does not accept this client (" + message.substring(alert + ALERT.length())
-                    + "; expected: a certificate that is valid and signed by an authority of the cluster, in " + FILES
-                    + (message.endsWith("certificate_required")
-                            ? "; a key of Ed25519 or P-521 needs tls.engine=jdk on the node"
-                            : "")
-                    + ")";
+            return new TlsFailure(
+                    Kind.CLIENT_REFUSED,
+                    "the node does not accept this client (" + message.substring(alert + ALERT.length())
+                            + "; expected: a certificate that is valid and signed by an authority of the cluster, in "
+                            + FILES
+                            + (message.endsWith("certificate_required")
+                                    ? "; a key of Ed25519 or P-521 needs tls.engine=jdk on the node"
+                                    : "")
+                            + ")");
         }
-        return "no TLS connection (" + message + ")";
+        return new TlsFailure(Kind.OTHER, "no TLS connection (" + message + ")");
     }
 }

@@ -5,11 +5,9 @@ import dev.muster.client.MusterException;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.v1.Consistency;
-import dev.muster.v1.Error;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.LookupResponse;
 import dev.muster.v1.ReadOptions;
-import dev.muster.v1.Reason;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -49,12 +47,6 @@ final class DeniedViews {
         this.pause = pause;
         this.lookup = lookup;
         this.onPermitted = onPermitted;
-    }
-
-    /** Whether a node of 0.2.0 or 0.3.0 has ended a stream because of this view. They tell that only in the text. */
-    static boolean isCause(LiveView view, Error end) {
-        return end.getReason() == Reason.REASON_PERMISSION_DENIED
-                && end.getMessage().contains(" on service " + view.namespace() + "/" + view.service() + ";");
     }
 
     void add(LiveView view, MusterException denial) {

@@ -15,6 +15,7 @@ import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.mapping.Retry;
 import dev.muster.client.internal.view.ServiceListCopy.FrameResult;
+import dev.muster.status.Details;
 import dev.muster.v1.Error;
 import dev.muster.v1.Header;
 import dev.muster.v1.Reason;
@@ -199,7 +200,7 @@ public final class WatchStream {
     private void streamEnded(NodeStream<WatchRequest, WatchResponse> from, CallFailure failure) {
         LOG.debug("the watch stream to {} ended: {}", from.address(), failure.error());
         List<LiveView> causes = permittedViews().stream()
-                .filter(view -> DeniedViews.isCause(view, failure.error()))
+                .filter(view -> Details.endsStreamFor(failure.error(), view.namespace(), view.service()))
                 .toList();
         if (!causes.isEmpty()) {
             causes.forEach(view -> denied.add(view, failure.exception(from.address())));
