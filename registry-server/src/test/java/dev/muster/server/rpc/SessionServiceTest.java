@@ -37,15 +37,25 @@ import dev.muster.v1.ServerHello;
 import dev.muster.v1.SessionsGrpc;
 import dev.muster.v1.StatusRequest;
 import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -392,6 +402,64 @@ final class SessionServiceTest {
                         .build());
 
         assertThat(current.removed().getId()).isEqualTo("a");
+    }
+
+    @Test
+    void refusedStreamWhoseClientDoesNotReadKeepsNoNotices() throws JMException {
+        int removals = 500;
+        InstanceKey key = Replicas.instance("orders", "a").getKey();
+        Client owner = opened();
+        // The refusal does not fit into this window, so the stream stays open.
+        ManagedChannel stalled = NettyChannelBuilder.forTarget(node.address())
+                .usePlaintext()
+                .flowControlWindow(1)
+                .build();
+        try {
+            sendWithoutReading(stalled, hello(owner, 2).setClusterId("another"));
+            long before = liveObjects(InstanceKey.class);
+
+            for (int i = 1; i <= removals; i++) {
+                owner.send(write(i, i, Replicas.register("orders", "a", 0)));
+                assertThat(owner.reply(i).hasRegister()).isTrue();
+                node.registry()
+                        .deregister(DeregisterRequest.newBuilder().setKey(key).build());
+                assertThat(owner.removed().getId()).isEqualTo("a");
+            }
+
+            assertThat(liveObjects(InstanceKey.class) - before).isLessThan(removals / 2);
+        } finally {
+            stalled.shutdownNow();
+        }
+    }
+
+    /** Returns when the node has begun to answer. */
+    private static void sendWithoutReading(ManagedChannel channel, ClientHello.Builder hello) {
+        CompletableFuture<Metadata> answered = new CompletableFuture<>();
+        ClientCall<ClientFrame, ServerFrame> call = channel.newCall(SessionsGrpc.getOpenMethod(), CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onHeaders(Metadata headers) {
+                        answered.complete(headers);
+                    }
+                },
+                new Metadata());
+        call.sendMessage(ClientFrame.newBuilder().setHello(hello).build());
+        assertThat(answered).succeedsWithin(Hang.LIMIT);
+    }
+
+    /** Counts the objects of a class that are left after a full garbage collection. */
+    private static long liveObjects(Class<?> type) throws JMException {
+        Object histogram = ManagementFactory.getPlatformMBeanServer()
+                .invoke(
+                        new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                        "gcClassHistogram",
+                        new Object[] {new String[0]},
+                        new String[] {String[].class.getName()});
+        Matcher row = Pattern.compile("(\\d+) +\\d+ +" + Pattern.quote(type.getName()) + "\\s")
+                .matcher(histogram.toString());
+        assertThat(row.find()).isTrue();
+        return Long.parseLong(row.group(1));
     }
 
     @Test

@@ -162,6 +162,8 @@ public final class SessionHandler implements StreamObserver<ByteString> {
 
     /** Sends the available replies, then the reason, and ends the stream. */
     void end(Error why) {
+        // Without a hello, notices would pile up until a client that does not read disconnects.
+        helloSent.cancel(false);
         replies.end(why);
     }
 
