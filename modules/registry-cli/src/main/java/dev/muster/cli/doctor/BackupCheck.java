@@ -9,14 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Checks the backups that are registered in the cluster. */
-final class BackupCheck implements DoctorCheck {
+record BackupCheck(BackupReports backups) implements DoctorCheck {
     private static final String SUBJECT = "backup";
-
-    private final BackupReports backups;
-
-    BackupCheck(BackupReports backups) {
-        this.backups = backups;
-    }
 
     @Override
     public List<Finding> run() {

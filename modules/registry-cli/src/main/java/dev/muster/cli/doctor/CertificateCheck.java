@@ -16,22 +16,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks the certificates of a program: whether it can read them, they belong together, are trusted, and are valid for long. */
-final class CertificateCheck implements DoctorCheck {
+/**
+ * Checks the certificates of a program: whether it can read them, they belong together, are trusted, and are valid for long.
+ *
+ * @param node the node that uses the certificates; empty for those of a client
+ */
+record CertificateCheck(TlsFiles files, Optional<String> node, Clock clock) implements DoctorCheck {
     private static final String SUBJECT = "certificates";
     private static final String COPY =
             "copy the certificate, its key and ca.pem again from the folder in which 'muster tls' has created them";
-
-    private final TlsFiles files;
-    private final Optional<String> node;
-    private final Clock clock;
-
-    /** {@code node} is the node that uses the certificates; empty for those of a client. */
-    CertificateCheck(TlsFiles files, Optional<String> node, Clock clock) {
-        this.files = files;
-        this.node = node;
-        this.clock = clock;
-    }
 
     @Override
     public List<Finding> run() {

@@ -14,28 +14,16 @@ import java.util.List;
  * Compares the clock of this host with that of a node, which is in the header {@code Date} of its HTTP responses. Allows for the
  * time that the request took, and for the missing fraction of a second.
  */
-final class ClockCheck implements DoctorCheck {
+record ClockCheck(String node, HostPort address, DateSource source, Clock clock) implements DoctorCheck {
     /** The same limit as in {@code hosts.sh}. */
     private static final Duration ALLOWED = Duration.ofSeconds(5);
 
     private static final Duration RESOLUTION = Duration.ofSeconds(1);
 
-    private final String node;
-    private final HostPort address;
-    private final DateSource source;
-    private final Clock clock;
-
     /** Returns the header {@code Date} of a response of the node with this client port. */
     @FunctionalInterface
     interface DateSource {
         String date(HostPort node) throws IOException;
-    }
-
-    ClockCheck(String node, HostPort address, DateSource source, Clock clock) {
-        this.node = node;
-        this.address = address;
-        this.source = source;
-        this.clock = clock;
     }
 
     @Override

@@ -18,18 +18,11 @@ import java.util.Optional;
 /**
  * Finds out whether the next start of the node would accept its configuration file. A running node may have further settings on
  * its command line and in its environment; these count, too.
+ *
+ * @param process the folder of the node in {@code /proc}; empty if it does not run
  */
-final class ConfigurationCheck implements DoctorCheck {
+record ConfigurationCheck(Installation installation, Optional<Path> process) implements DoctorCheck {
     private static final String MAIN_CLASS = "dev.muster.server.Main";
-
-    private final Installation installation;
-    private final Optional<Path> process;
-
-    /** {@code process} is the folder of the node in {@code /proc}; empty if it does not run. */
-    ConfigurationCheck(Installation installation, Optional<Path> process) {
-        this.installation = installation;
-        this.process = process;
-    }
 
     @Override
     public List<Finding> run() throws IOException {

@@ -16,21 +16,14 @@ import java.util.function.LongSupplier;
 /**
  * Measures how long a small write takes until it is durable. The fastest of some writes counts, because others can be slow for
  * reasons that do not last.
+ *
+ * @param nanoTime a monotonic clock
  */
-final class DiskLatencyCheck implements DoctorCheck {
+record DiskLatencyCheck(Path data, LongSupplier nanoTime) implements DoctorCheck {
     private static final int SAMPLES = 5;
     private static final int BYTES = 4096;
     /** Nodes give leadership away if their disk is slower than this. */
     private static final Duration SLOW = Duration.ofMillis(100);
-
-    private final Path data;
-    private final LongSupplier nanoTime;
-
-    /** {@code nanoTime} is a monotonic clock. */
-    DiskLatencyCheck(Path data, LongSupplier nanoTime) {
-        this.data = data;
-        this.nanoTime = nanoTime;
-    }
 
     @Override
     public List<Finding> run() throws IOException {

@@ -6,26 +6,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Compares the free space on the disk of the data folder with the reserve of the node. */
-final class DiskSpaceCheck implements DoctorCheck {
+record DiskSpaceCheck(Path data, long reserve, FreeSpace space) implements DoctorCheck {
     /** The node still serves with this multiple of its reserve, but perhaps not for long. */
     private static final int SCARCE = 2;
 
     private static final String REMEDY = "make room on this disk before the node refuses writes";
 
-    private final Path data;
-    private final long reserve;
-    private final FreeSpace space;
-
     /** Returns the number of free bytes on the disk of a folder. */
     @FunctionalInterface
     interface FreeSpace {
         long of(Path folder) throws IOException;
-    }
-
-    DiskSpaceCheck(Path data, long reserve, FreeSpace space) {
-        this.data = data;
-        this.reserve = reserve;
-        this.space = space;
     }
 
     @Override

@@ -17,23 +17,16 @@ import java.util.Set;
 /**
  * Checks that the data folder exists, that nobody else can read it, and that its files belong to the user of the node. Commands
  * of root, such as a restored backup, leave files that the node cannot write.
+ *
+ * @param user the user that runs the node; empty if it does not run, and the owner of the folder counts
  */
-final class FolderCheck implements DoctorCheck {
+record FolderCheck(Path data, Optional<String> user) implements DoctorCheck {
     private static final String SUBJECT = "data";
     private static final int MAX_FILES = 10_000;
     private static final int DEPTH = 3;
     private static final String ROOT_OF_DISK = "lost+found";
     /** The bits of the mode that Kubernetes sets on a volume: setgid, and all permissions of the group. */
     private static final int SHARED_WITH_GROUP = 0b10_000_111_000;
-
-    private final Path data;
-    private final Optional<String> user;
-
-    /** {@code user} runs the node; empty if it does not run, and the owner of the folder counts. */
-    FolderCheck(Path data, Optional<String> user) {
-        this.data = data;
-        this.user = user;
-    }
 
     @Override
     public List<Finding> run() throws IOException {

@@ -9,14 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reports what the keeper of this host knows: units that do not run or are not listed, and a registry that it cannot reach. */
-final class KeeperCheck implements DoctorCheck {
+record KeeperCheck(Installation.Keeper keeper) implements DoctorCheck {
     private static final String SUBJECT = "keeper";
-
-    private final Installation.Keeper keeper;
-
-    KeeperCheck(Installation.Keeper keeper) {
-        this.keeper = keeper;
-    }
 
     @Override
     public List<Finding> run() {

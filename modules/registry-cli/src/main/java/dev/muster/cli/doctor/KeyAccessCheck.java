@@ -11,14 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /** Checks that a private key follows the rule for secrets, and that its folder lets nobody else replace it. */
-final class KeyAccessCheck implements DoctorCheck {
+record KeyAccessCheck(Path key) implements DoctorCheck {
     private static final String SUBJECT = "tls";
-
-    private final Path key;
-
-    KeyAccessCheck(Path key) {
-        this.key = key;
-    }
 
     @Override
     public List<Finding> run() throws IOException {

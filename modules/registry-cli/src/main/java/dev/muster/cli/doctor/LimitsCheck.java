@@ -11,31 +11,20 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks how many files a process may open, and how many tasks its user and its control groups may have. */
-final class LimitsCheck implements DoctorCheck {
+/**
+ * Checks how many files a process may open, and how many tasks its user and its control groups may have.
+ *
+ * @param process the folder of the process in {@code /proc}
+ * @param name the process, as the findings name it
+ * @param groups the folder of all control groups, {@code /sys/fs/cgroup}
+ */
+record LimitsCheck(Path process, String name, Path groups) implements DoctorCheck {
     private static final long LEAST_FILES = 4096;
     private static final long LEAST_TASKS = 1024;
     /** A node has about a hundred threads. */
     private static final long LEAST_FREE_TASKS = 200;
 
     private static final Pattern GROUP = Pattern.compile("^(?:0::|[0-9]+:pids:)(/.*)$", Pattern.MULTILINE);
-
-    private final Path process;
-    private final String name;
-    private final Path groups;
-
-    /**
-     * Creates a check.
-     *
-     * @param process the folder of the process in {@code /proc}
-     * @param name the process, as the findings name it
-     * @param groups the folder of all control groups, {@code /sys/fs/cgroup}
-     */
-    LimitsCheck(Path process, String name, Path groups) {
-        this.process = process;
-        this.name = name;
-        this.groups = groups;
-    }
 
     @Override
     public List<Finding> run() throws IOException {

@@ -8,19 +8,10 @@ import java.util.List;
 /**
  * Finds out whether the node listens on loopback by mistake, because its host resolves its own name to loopback, while other
  * nodes run on other hosts.
+ *
+ * @param own the address at which the node listens
  */
-final class LoopbackCheck implements DoctorCheck {
-    private final HostPort own;
-    private final List<HostPort> peers;
-    private final NameCheck.Resolver resolver;
-
-    /** {@code own} is the address at which the node listens. */
-    LoopbackCheck(HostPort own, List<HostPort> peers, NameCheck.Resolver resolver) {
-        this.own = own;
-        this.peers = peers;
-        this.resolver = resolver;
-    }
-
+record LoopbackCheck(HostPort own, List<HostPort> peers, NameCheck.Resolver resolver) implements DoctorCheck {
     @Override
     public List<Finding> run() {
         if (own.isLoopback()

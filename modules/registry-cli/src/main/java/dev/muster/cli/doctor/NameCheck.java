@@ -6,19 +6,11 @@ import java.net.UnknownHostException;
 import java.util.List;
 
 /** Resolves the host name of a node. */
-final class NameCheck implements DoctorCheck {
-    private final String host;
-    private final Resolver resolver;
-
+record NameCheck(String host, Resolver resolver) implements DoctorCheck {
     /** Resolves host names. */
     @FunctionalInterface
     interface Resolver {
         InetAddress resolve(String host) throws UnknownHostException;
-    }
-
-    NameCheck(String host, Resolver resolver) {
-        this.host = host;
-        this.resolver = resolver;
     }
 
     @Override

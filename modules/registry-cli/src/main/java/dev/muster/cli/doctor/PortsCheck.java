@@ -11,25 +11,16 @@ import java.util.List;
 /**
  * Finds out which ports of a node this host can reach, and why a node does not answer. The nodes check the other direction
  * themselves, and report it in their status: see {@link ClusterAnswers#findings}.
+ *
+ * @param needsRaft true if this host has a node as well: only nodes use Raft ports
  */
-final class PortsCheck implements DoctorCheck {
+record PortsCheck(NodeRow node, boolean needsRaft, Dialer dialer) implements DoctorCheck {
     private static final String FIREWALL = " in the firewalls of both hosts and of the network between them";
-
-    private final NodeRow node;
-    private final boolean needsRaft;
-    private final Dialer dialer;
 
     /** Connects to a port and closes the connection at once. */
     @FunctionalInterface
     interface Dialer {
         void connect(HostPort address) throws IOException;
-    }
-
-    /** {@code needsRaft} is true if this host has a node as well: only nodes use Raft ports. */
-    PortsCheck(NodeRow node, boolean needsRaft, Dialer dialer) {
-        this.node = node;
-        this.needsRaft = needsRaft;
-        this.dialer = dialer;
     }
 
     @Override

@@ -8,13 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Finds the mark with which a node remembers that a standby site has taken over. */
-final class ReplacedCheck implements DoctorCheck {
-    private final Path data;
-
-    ReplacedCheck(Path data) {
-        this.data = data;
-    }
-
+record ReplacedCheck(Path data) implements DoctorCheck {
     @Override
     public List<Finding> run() throws IOException {
         Path mark = data.resolve("replaced");

@@ -8,13 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Finds nodes that run different releases. */
-final class VersionCheck implements DoctorCheck {
-    private final List<NodeStatus> nodes;
-
-    VersionCheck(List<NodeStatus> nodes) {
-        this.nodes = nodes;
-    }
-
+record VersionCheck(List<NodeStatus> nodes) implements DoctorCheck {
     @Override
     public List<Finding> run() {
         Map<String, List<String>> byVersion = nodes.stream()
