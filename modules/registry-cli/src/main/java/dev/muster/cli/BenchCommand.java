@@ -95,15 +95,15 @@ final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (inFlight < 1 || inFlight > MOST_IN_FLIGHT) {
-            throw new CliException(ExitCode.INVALID, "--in-flight: " + inFlight + " (expected: 1 to 4096)");
+            throw CliException.invalid("--in-flight: " + inFlight, "1 to 4096");
         }
         if (time.compareTo(SHORTEST) < 0 || time.compareTo(LONGEST) > 0) {
-            throw new CliException(ExitCode.INVALID, "--time: " + DurationText.human(time) + " (expected: 10ms to 1h)");
+            throw CliException.invalid("--time: " + DurationText.human(time), "10ms to 1h");
         }
-        return context.withClient(this::measure).number();
+        return context.run(this::measure);
     }
 
-    private ExitCode measure(MusterClient client) {
+    private void measure(MusterClient client) {
         Output output = context.output();
         List<Line> lines = new ArrayList<>();
         AtomicLong numbers = new AtomicLong();
@@ -116,7 +116,6 @@ final class BenchCommand implements Callable<Integer> {
                     work == Work.REGISTER_NEW ? registerNew(client) : run(client, work, Long.MAX_VALUE, numbers)));
         }
         output.list(LoadView.COLUMNS, lines, () -> LoadView.document(lines));
-        return ExitCode.OK;
     }
 
     private static void registerAll(MusterClient client) {

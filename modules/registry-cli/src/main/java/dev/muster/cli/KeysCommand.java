@@ -61,35 +61,31 @@ final class KeysCommand {
                     @Nullable
                     Key max) {
         KeyspaceSpec spec = KeyspaceSpec.of(name).width(width).start(start);
-        return context.withClient(client -> {
-                    KeyspaceInfo created = client.keyspaces().create(max == null ? spec : spec.max(max));
-                    context.output()
-                            .result(
-                                    "keyspace " + name + ": " + created.width() + " bits, from " + created.start()
-                                            + " to " + created.max(),
-                                    List.of(
-                                            name,
-                                            Integer.toString(created.width()),
-                                            created.start().toString(),
-                                            created.max().toString()),
-                                    () -> KeyspaceView.json(created));
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            KeyspaceInfo created = client.keyspaces().create(max == null ? spec : spec.max(max));
+            context.output()
+                    .result(
+                            "keyspace " + name + ": " + created.width() + " bits, from " + created.start() + " to "
+                                    + created.max(),
+                            List.of(
+                                    name,
+                                    Integer.toString(created.width()),
+                                    created.start().toString(),
+                                    created.max().toString()),
+                            () -> KeyspaceView.json(created));
+        });
     }
 
     @Command(name = "ls", header = "Lists the keyspaces.")
     int ls() {
-        return context.withClient(client -> {
-                    List<KeyspaceInfo> keyspaces = client.keyspaces().list();
-                    Output output = context.output();
-                    output.list(KeyspaceView.COLUMNS, keyspaces, () -> KeyspaceView.document(keyspaces));
-                    if (keyspaces.isEmpty()) {
-                        output.talk("there are no keyspaces: create one with 'muster keys create NAME'");
-                    }
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            List<KeyspaceInfo> keyspaces = client.keyspaces().list();
+            Output output = context.output();
+            output.list(KeyspaceView.COLUMNS, keyspaces, () -> KeyspaceView.document(keyspaces));
+            if (keyspaces.isEmpty()) {
+                output.talk("there are no keyspaces: create one with 'muster keys create NAME'");
+            }
+        });
     }
 
     @Command(
@@ -105,22 +101,18 @@ final class KeysCommand {
                             description = "The number of numbers to take, 1 to 1048576. Default: 1")
                     int count,
             @Option(names = "--each", description = "Prints each number on its own line.") boolean each) {
-        return context.withClient(client -> {
-                    KeySet keys = client.keyspace(name).nextSet(count);
-                    if (each) {
-                        show(StreamSupport.stream(keys.spliterator(), false).toList());
-                    } else {
-                        context.output()
-                                .result(
-                                        keys.first() + " " + keys.last(),
-                                        List.of(
-                                                keys.first().toString(),
-                                                keys.last().toString()),
-                                        () -> KeySetView.json(name, keys));
-                    }
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            KeySet keys = client.keyspace(name).nextSet(count);
+            if (each) {
+                show(StreamSupport.stream(keys.spliterator(), false).toList());
+            } else {
+                context.output()
+                        .result(
+                                keys.first() + " " + keys.last(),
+                                List.of(keys.first().toString(), keys.last().toString()),
+                                () -> KeySetView.json(name, keys));
+            }
+        });
     }
 
     @Command(
@@ -134,27 +126,19 @@ final class KeysCommand {
             @Option(names = "--from", required = true, paramLabel = "NUMBER", description = "The next number to issue.")
                     Key from,
             @Option(names = "--yes", description = "Confirms the change.") boolean yes) {
-        return context.withClient(client -> {
-                    KeyspaceInfo closed = requireClosed(client.keyspaces().list(), name);
-                    String gap = describeGap(closed, from);
-                    if (!yes) {
-                        context.output()
-                                .result(
-                                        "keyspace " + name + " would continue with " + from + gap,
-                                        List.of(name, from.toString()),
-                                        () -> KeyspaceView.json(closed));
-                        context.output().talk("nothing was changed: repeat the command with --yes");
-                        return ExitCode.OK;
-                    }
-                    KeyspaceInfo open = client.keyspaces().resume(name, from);
-                    context.output()
-                            .result(
-                                    "keyspace " + name + " continues with " + from + gap,
-                                    List.of(name, from.toString()),
-                                    () -> KeyspaceView.json(open));
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            KeyspaceInfo closed = requireClosed(client.keyspaces().list(), name);
+            String gap = describeGap(closed, from);
+            KeyspaceInfo shown = yes ? client.keyspaces().resume(name, from) : closed;
+            Output output = context.output();
+            output.result(
+                    "keyspace " + name + (yes ? " continues with " : " would continue with ") + from + gap,
+                    List.of(name, from.toString()),
+                    () -> KeyspaceView.json(shown));
+            if (!yes) {
+                output.talk("nothing was changed: repeat the command with --yes");
+            }
+        });
     }
 
     @Command(
@@ -172,16 +156,14 @@ final class KeysCommand {
                             description =
                                     "Only ranges that changed since this duration ago, such as 10m, or since a time.")
                     SinceArgument since) {
-        return context.withClient(client -> {
-                    KeyLedger ledger = client.keyspaces().ledger(name, since.toInstant());
-                    Output output = context.output();
-                    output.list(LedgerView.COLUMNS, ledger.ranges(), () -> LedgerView.document(ledger));
-                    if (output.isTable()) {
-                        output.talk(LedgerView.totals(ledger.keyspace()));
-                    }
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            KeyLedger ledger = client.keyspaces().ledger(name, since.toInstant());
+            Output output = context.output();
+            output.list(LedgerView.COLUMNS, ledger.ranges(), () -> LedgerView.document(ledger));
+            if (output.isTable()) {
+                output.talk(LedgerView.totals(ledger.keyspace()));
+            }
+        });
     }
 
     private static KeyspaceInfo requireClosed(List<KeyspaceInfo> keyspaces, String name) {
@@ -203,10 +185,8 @@ final class KeysCommand {
         Key next = closed.next().orElse(closed.max().plus(1));
         BigInteger skipped = from.toBigInteger().subtract(next.toBigInteger());
         if (skipped.signum() < 0) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    "--from: " + from + " (expected: " + next
-                            + " or higher, for what is below was handed out before the" + " backup)");
+            throw CliException.invalid(
+                    "--from: " + from, next + " or higher, for what is below was handed out before the backup");
         }
         return "; " + next + " was next in the backup, " + skipped + " numbers between are lost";
     }

@@ -85,11 +85,10 @@ final class LockCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (atLeast.compareTo(LONGEST_KEEPING) > 0) {
-            throw new CliException(
-                    ExitCode.INVALID, "--at-least: " + DurationText.human(atLeast) + " (expected: at most 1h)");
+            throw CliException.invalid("--at-least: " + DurationText.human(atLeast), "at most 1h");
         }
         if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(LONGEST_KEEPING) > 0) {
-            throw new CliException(ExitCode.INVALID, "--ttl: " + DurationText.human(ttl) + " (expected: 1s to 1h)");
+            throw CliException.invalid("--ttl: " + DurationText.human(ttl), "1s to 1h");
         }
         Starter starter = Starter.of(context.environment(), command, Math.min(typedWords, command.size()));
         LocksCommand.warnAboutNamespace(context);

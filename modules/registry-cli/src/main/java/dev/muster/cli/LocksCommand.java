@@ -45,16 +45,14 @@ final class LocksCommand {
                             + "was taken away and is blocked until its owner has stopped. EXPIRES is the time until it is free "
                             + "without a renewal. EXPIRES and WAITERS need feature level 4.")
     int ls() {
-        return context.withClient(client -> {
-                    List<LockStatus> locks = client.lockAdmin().list().toList();
-                    Output output = context.output();
-                    output.list(LockView.COLUMNS, locks, () -> LockView.document(locks));
-                    if (locks.isEmpty()) {
-                        output.talk("no lock is held");
-                    }
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            List<LockStatus> locks = client.lockAdmin().list().toList();
+            Output output = context.output();
+            output.list(LockView.COLUMNS, locks, () -> LockView.document(locks));
+            if (locks.isEmpty()) {
+                output.talk("no lock is held");
+            }
+        });
     }
 
     @Command(

@@ -1,23 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.CommandSettings;
 import dev.muster.cli.context.Context;
+import dev.muster.cli.context.Converters;
 import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.JsonFields;
 import dev.muster.config.HostPort;
 import dev.muster.host.HostName;
 import dev.muster.tls.TlsFiles;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Collectors;
+import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;
 
 /** {@code muster xds}: helps gRPC clients to find services by xDS. Sends no request. */
@@ -42,23 +44,21 @@ final class XdsCommand {
         String client = HostName.orElse("client");
         JsonObject locality = new JsonObject();
         List.of("region", "zone", "sub_zone").forEach(part -> locality.addProperty(part, ""));
-        JsonObject node = new JsonObject();
-        node.addProperty("id", client);
-        node.addProperty("cluster", settings.namespaceOrDefault());
-        // Clients for Node.js need the field.
-        node.add("locality", locality);
-
-        JsonObject server = new JsonObject();
-        server.addProperty("server_uri", target(settings, client));
-        server.add("channel_creds", list(settings.tls().map(XdsCommand::tls).orElseGet(() -> credentials("insecure"))));
-        JsonArray features = new JsonArray();
-        features.add("xds_v3");
-        server.add("server_features", features);
-
-        JsonObject file = new JsonObject();
-        file.add("xds_servers", list(server));
-        file.add("node", node);
-        context.output().document(file);
+        JsonFields node = new JsonFields()
+                .text("id", client)
+                .text("cluster", settings.namespaceOrDefault())
+                // Clients for Node.js need the field.
+                .object("locality", locality);
+        JsonFields credentials = new JsonFields().text("type", settings.tls().isPresent() ? "tls" : "insecure");
+        settings.tls().ifPresent(files -> credentials.object("config", tls(files)));
+        JsonFields server = new JsonFields()
+                .text("server_uri", target(settings, client))
+                .array("channel_creds", List.of(credentials.toObject()))
+                .texts("server_features", List.of("xds_v3"));
+        JsonFields file = new JsonFields()
+                .array("xds_servers", List.of(server.toObject()))
+                .object("node", node.toObject());
+        context.output().document(file.toObject());
         return ExitCode.OK.number();
     }
 
@@ -90,23 +90,15 @@ final class XdsCommand {
         }
         long ipv4 = addresses.stream().filter(Inet4Address.class::isInstance).count();
         if (ipv4 != 0 && ipv4 != addresses.size()) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    settings.endpoints().origin() + ": " + String.join(",", endpoints)
-                            + " (expected: addresses of IPv4 only, or of IPv6 only)");
+            throw CliException.invalid(
+                    settings.endpoints().origin() + ": " + String.join(",", endpoints),
+                    "addresses of IPv4 only, or of IPv6 only");
         }
-        return (ipv4 == 0 ? "ipv6:" : "ipv4:") + targets.stream().collect(Collectors.joining(","));
+        return (ipv4 == 0 ? "ipv6:" : "ipv4:") + String.join(",", targets);
     }
 
     private static HostPort parse(String endpoint, CommandSettings settings) {
-        try {
-            return HostPort.parse(endpoint);
-        } catch (IllegalArgumentException e) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    settings.endpoints().origin() + ": " + endpoint + " (expected: " + e.getMessage() + ")",
-                    e);
-        }
+        return Converters.parse(settings.endpoints().origin(), endpoint, HostPort::parse);
     }
 
     private static InetAddress resolve(String host) {
@@ -120,28 +112,11 @@ final class XdsCommand {
 
     private static JsonObject tls(TlsFiles files) {
         JsonObject config = new JsonObject();
-        config.addProperty(
-                "ca_certificate_file", files.authorities().toAbsolutePath().toString());
-        files.certificate()
-                .ifPresent(file -> config.addProperty(
-                        "certificate_file", file.toAbsolutePath().toString()));
-        files.key()
-                .ifPresent(file -> config.addProperty(
-                        "private_key_file", file.toAbsolutePath().toString()));
-        JsonObject credentials = credentials("tls");
-        credentials.add("config", config);
-        return credentials;
-    }
-
-    private static JsonObject credentials(String type) {
-        JsonObject credentials = new JsonObject();
-        credentials.addProperty("type", type);
-        return credentials;
-    }
-
-    private static JsonArray list(JsonObject only) {
-        JsonArray list = new JsonArray();
-        list.add(only);
-        return list;
+        BiConsumer<String, Path> add =
+                (name, file) -> config.addProperty(name, file.toAbsolutePath().toString());
+        add.accept("ca_certificate_file", files.authorities());
+        files.certificate().ifPresent(file -> add.accept("certificate_file", file));
+        files.key().ifPresent(file -> add.accept("private_key_file", file));
+        return config;
     }
 }

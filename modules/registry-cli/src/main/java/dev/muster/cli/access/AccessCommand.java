@@ -2,7 +2,6 @@
 package dev.muster.cli.access;
 
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.AccessView;
 import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.Output;
@@ -34,28 +33,23 @@ public final class AccessCommand {
 
     @Command(name = "ls", header = "Lists the principals with their roles and credentials.")
     int ls() {
-        return context.withClient(client -> {
-                    AccessList list = client.access().list();
-                    context.output().list(AccessView.PRINCIPALS, list.principals(), () -> AccessView.document(list));
-                    if (list.open()) {
-                        context.output()
-                                .talk(
-                                        "every caller may do everything: 'muster access restrict' limits access to principals"
-                                                + " with a role");
-                    }
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            AccessList list = client.access().list();
+            context.output().list(AccessView.PRINCIPALS, list.principals(), () -> AccessView.document(list));
+            if (list.open()) {
+                context.output()
+                        .talk("every caller may do everything: 'muster access restrict' limits access to principals"
+                                + " with a role");
+            }
+        });
     }
 
     @Command(name = "roles", header = "Lists the roles with their rules.")
     int roles() {
-        return context.withClient(client -> {
-                    AccessList list = client.access().list();
-                    context.output().list(AccessView.ROLES, list.roles(), () -> AccessView.document(list));
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            AccessList list = client.access().list();
+            context.output().list(AccessView.ROLES, list.roles(), () -> AccessView.document(list));
+        });
     }
 
     @Command(
@@ -128,17 +122,15 @@ public final class AccessCommand {
         Instant now = Instant.now();
         String name = id == null ? TokenWriter.name(now) : id;
         Optional<Instant> expires = Optional.ofNullable(lifetime).map(now::plus);
-        return context.withClient(client -> {
-                    if (file == null) {
-                        String token = client.access().createToken(principal, name, expires);
-                        showToken(context.output(), name, "token", token);
-                    } else {
-                        TokenWriter.create(client.access(), principal, name, expires, file);
-                        showToken(context.outputBeside(file), name, "file", file.toString());
-                    }
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            if (file == null) {
+                String token = client.access().createToken(principal, name, expires);
+                showToken(context.output(), name, "token", token);
+            } else {
+                TokenWriter.create(client.access(), principal, name, expires, file);
+                showToken(context.outputBeside(file), name, "file", file.toString());
+            }
+        });
     }
 
     @Command(
@@ -164,19 +156,16 @@ public final class AccessCommand {
                     Path file) {
         MirrorAccess mirror = MirrorAccess.of(site, services);
         String name = TokenWriter.name(Instant.now());
-        return context.withClient(client -> {
-                    TokenWriter.create(file, () -> mirror.grant(client.access(), name));
-                    Output output = context.outputBeside(file);
-                    showToken(output, name, "file", file.toString());
-                    output.talk("principal " + mirror.role().name() + " has "
-                            + mirror.role().rules());
-                    if (client.access().list().open()) {
-                        output.talk(
-                                "this cluster is open: every caller may do everything until 'muster access restrict'");
-                    }
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            TokenWriter.create(file, () -> mirror.grant(client.access(), name));
+            Output output = context.outputBeside(file);
+            showToken(output, name, "file", file.toString());
+            output.talk("principal " + mirror.role().name() + " has "
+                    + mirror.role().rules());
+            if (client.access().list().open()) {
+                output.talk("this cluster is open: every caller may do everything until 'muster access restrict'");
+            }
+        });
     }
 
     private static void showToken(Output output, String name, String key, String shown) {
@@ -223,17 +212,14 @@ public final class AccessCommand {
     }
 
     private int showExpectedDenials() {
-        return context.withClient(client -> {
-                    List<ExpectedDenial> denials = client.access().expectedDenials();
-                    context.output().list(AccessView.DENIALS, denials, () -> AccessView.document(denials));
-                    if (denials.isEmpty()) {
-                        context.output()
-                                .talk(
-                                        "no caller would have been denied; nodes record denials as soon as a role exists");
-                    }
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            List<ExpectedDenial> denials = client.access().expectedDenials();
+            context.output().list(AccessView.DENIALS, denials, () -> AccessView.document(denials));
+            if (denials.isEmpty()) {
+                context.output()
+                        .talk("no caller would have been denied; nodes record denials as soon as a role exists");
+            }
+        });
     }
 
     private int restrict() {
@@ -250,15 +236,13 @@ public final class AccessCommand {
     }
 
     private int change(Consumer<AccessAdmin> request, String done, String value) {
-        return context.withClient(client -> {
-                    request.accept(client.access());
-                    context.output()
-                            .result(
-                                    done,
-                                    List.of(value),
-                                    () -> new JsonFields().text("done", done).toObject());
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            request.accept(client.access());
+            context.output()
+                    .result(
+                            done,
+                            List.of(value),
+                            () -> new JsonFields().text("done", done).toObject());
+        });
     }
 }

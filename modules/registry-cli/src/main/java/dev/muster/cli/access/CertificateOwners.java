@@ -2,7 +2,6 @@
 package dev.muster.cli.access;
 
 import dev.muster.cli.context.CliException;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.tls.authority.Subject;
 import dev.muster.tls.authority.TlsFolder;
 import java.util.ArrayList;
@@ -30,9 +29,8 @@ final class CertificateOwners {
         List<Subject> owners = new ArrayList<>();
         for (String node : nodes.split(",", -1)) {
             if (!node.contains("=")) {
-                throw new CliException(
-                        ExitCode.INVALID,
-                        "--nodes: '" + node + "' (expected: NAME=HOST or NAME=HOST+HOST, for instance n1=10.0.0.1)");
+                throw CliException.invalid(
+                        "--nodes: '" + node + "'", "NAME=HOST or NAME=HOST+HOST, for instance n1=10.0.0.1");
             }
             owners.add(parse(node.strip()));
         }
@@ -49,10 +47,10 @@ final class CertificateOwners {
         String[] nameAndHosts = owner.split("=", 2);
         String name = nameAndHosts[0];
         if (!NAME.matcher(name).matches() || TlsFolder.isReserved(name)) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    "'" + name + "' (expected: a name of lower-case letters, digits, '.', '_' and '-', up to 63, "
-                            + "other than 'ca' and without '-key' at the end)");
+            throw CliException.invalid(
+                    "'" + name + "'",
+                    "a name of lower-case letters, digits, '.', '_' and '-', up to 63, "
+                            + "other than 'ca' and without '-key' at the end");
         }
         return nameAndHosts.length == 1 ? Subject.client(name) : Subject.node(name, hosts(owner, nameAndHosts[1]));
     }
@@ -61,9 +59,8 @@ final class CertificateOwners {
         List<String> hosts = List.of(text.split("\\+", -1));
         for (String host : hosts) {
             if (!IPAddress.isValid(host) && !DNS_NAME.matcher(host).matches()) {
-                throw new CliException(
-                        ExitCode.INVALID,
-                        owner + ": '" + host + "' (expected: a DNS name or an IP address, without port and brackets)");
+                throw CliException.invalid(
+                        owner + ": '" + host + "'", "a DNS name or an IP address, without port and brackets");
             }
         }
         return hosts;
@@ -73,7 +70,7 @@ final class CertificateOwners {
         Set<String> names = new HashSet<>();
         for (Subject owner : owners) {
             if (!names.add(owner.name())) {
-                throw new CliException(ExitCode.INVALID, "'" + owner.name() + "' is given twice (expected: once)");
+                throw CliException.invalid("'" + owner.name() + "' is given twice", "once");
             }
         }
         return owners;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.access;
 
-import dev.muster.cli.context.CliException;
-import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.context.Converters;
 import dev.muster.client.AccessAdmin;
 import dev.muster.client.AccessRole;
 import dev.muster.client.AccessRule;
@@ -24,23 +23,13 @@ record MirrorAccess(AccessRole role) {
 
     /** Patterns without a namespace mean the default one, as in the file of the mirror. */
     static MirrorAccess of(String site, List<String> services) {
-        String name = name(site);
-        try {
+        String name = "mirror-" + Converters.parse("SITE", site, Mirrors::siteName);
+        return Converters.parse("SERVICE", () -> {
             Stream<AccessRule> rules = ServicePatterns.parse(services, "default").patterns().stream()
                     .map(pattern -> AccessRule.parse("read:" + pattern));
             return new MirrorAccess(new AccessRole(
                     name, Stream.concat(rules, Stream.of(LEASES)).distinct().toList()));
-        } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.INVALID, "SERVICE: " + e.getMessage(), e);
-        }
-    }
-
-    private static String name(String site) {
-        try {
-            return "mirror-" + Mirrors.siteName(site);
-        } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.INVALID, "SITE: " + site + " (expected: " + e.getMessage() + ")", e);
-        }
+        });
     }
 
     /** Sets role and principal, and returns a new token. Earlier tokens stay valid. */

@@ -90,7 +90,7 @@ public final class TlsCommand {
             @Option(names = "--dir", paramLabel = "FOLDER", defaultValue = "tls", description = FOLDER) Path folder,
             @Option(names = "--days", paramLabel = "DAYS", defaultValue = "365", description = DAYS) int days) {
         if (authority && dropOld) {
-            throw new CliException(ExitCode.INVALID, "--authority and --drop-old (expected: one after the other)");
+            throw CliException.invalid("--authority and --drop-old", "one after the other");
         }
         if (dropOld) {
             return run(folder, TlsFolder::dropFormerAuthority);
@@ -115,7 +115,7 @@ public final class TlsCommand {
 
     private int change(Path folder, int days, Change change) {
         if (days < 1 || days > MAX_DAYS) {
-            throw new CliException(ExitCode.INVALID, "--days: " + days + " (expected: 1 to " + MAX_DAYS + ")");
+            throw CliException.invalid("--days: " + days, "1 to " + MAX_DAYS);
         }
         return run(folder, tls -> change.run(tls, Instant.now(), Duration.ofDays(days)));
     }

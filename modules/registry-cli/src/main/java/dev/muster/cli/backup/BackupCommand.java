@@ -66,12 +66,10 @@ public final class BackupCommand {
                                     + "state of the node that answers, which works without a majority. "
                                     + "Default: linearizable")
                     Consistency consistency) {
-        return context.withClient(client -> {
-                    BackupSummary saved = save(context, client, file, consistency);
-                    showSaved(context.outputBeside(file), file, saved);
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            BackupSummary saved = save(context, client, file, consistency);
+            showSaved(context.outputBeside(file), file, saved);
+        });
     }
 
     @Command(
@@ -128,30 +126,27 @@ public final class BackupCommand {
             @Mixin BackupOptions options) {
         BackupPlan plan = options.plan();
         if (!Files.isDirectory(folder)) {
-            throw new CliException(
-                    ExitCode.INVALID, folder + ": not found (expected: an existing folder for the backups)");
+            throw CliException.invalid(folder + ": not found", "an existing folder for the backups");
         }
         String manifest = BackupManifest.text(
                 context.settings(), folder, plan, token, Path.of(System.getProperty("muster.home", "/opt/muster")));
-        return context.withClient(client -> {
-                    AccessList access = client.access().list();
-                    context.settings()
-                            .tls()
-                            .flatMap(TlsFiles::certificate)
-                            .ifPresent(certificate -> BackupCredentials.checkCertificate(access, certificate));
-                    BackupCredentials.create(client.access(), Instant.now(), token);
-                    context.console().data(manifest);
-                    if (access.open()) {
-                        context.output()
-                                .talk("warning: access is open, so every caller may do everything; the token limits the"
-                                        + " unit only after 'muster access restrict'");
-                    }
-                    context.output()
-                            .talk("next: let the user of the keeper read " + token + " and write to " + folder
-                                    + ", then restart the keeper");
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            AccessList access = client.access().list();
+            context.settings()
+                    .tls()
+                    .flatMap(TlsFiles::certificate)
+                    .ifPresent(certificate -> BackupCredentials.checkCertificate(access, certificate));
+            BackupCredentials.create(client.access(), Instant.now(), token);
+            context.console().data(manifest);
+            if (access.open()) {
+                context.output()
+                        .talk("warning: access is open, so every caller may do everything; the token limits the"
+                                + " unit only after 'muster access restrict'");
+            }
+            context.output()
+                    .talk("next: let the user of the keeper read " + token + " and write to " + folder
+                            + ", then restart the keeper");
+        });
     }
 
     @Command(
@@ -172,12 +167,8 @@ public final class BackupCommand {
                     Path target) {
         Output.Feed<Lag> feed = context.output().feed(LAG_COLUMNS, BackupCommand::json);
         boolean usesTls = context.settings().tls().isPresent();
-        return context.withClient(client -> {
-                    BackupFolderWriter.follow(
-                            new DaemonOutput(context), client, usesTls, target, lag -> feed.add(List.of(lag)));
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> BackupFolderWriter.follow(
+                new DaemonOutput(context), client, usesTls, target, lag -> feed.add(List.of(lag))));
     }
 
     private static JsonObject json(Lag lag) {

@@ -3,7 +3,6 @@ package dev.muster.cli.backup;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.CommandSettings;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.YamlText;
 import dev.muster.sync.backup.BackupPlan;
 import dev.muster.tls.TlsFiles;
@@ -65,10 +64,8 @@ final class BackupManifest {
 
     private static String value(String text) {
         if (text.contains(VARIABLE)) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    text + ": contains " + VARIABLE
-                            + ", which begins a variable in manifests (expected: another name)");
+            throw CliException.invalid(
+                    text + ": contains " + VARIABLE + ", which begins a variable in manifests", "another name");
         }
         return YamlText.value(text);
     }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.bundle;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import dev.muster.config.TextFile;
 import dev.muster.config.YamlTree;
 import java.io.IOException;
@@ -93,21 +93,7 @@ public record HostParts(Path proc, Optional<Path> process, Path configuration, P
 
     /** Returns the content of a YAML file, without its comments. */
     private static JsonElement read(Path file) throws IOException {
-        return json(YamlTree.read(TextFile.read(file)));
-    }
-
-    private static JsonElement json(Object tree) {
-        if (tree instanceof Map<?, ?> map) {
-            JsonObject object = new JsonObject();
-            map.forEach((key, value) -> object.add(String.valueOf(key), json(value)));
-            return object;
-        }
-        if (tree instanceof List<?> list) {
-            JsonArray array = new JsonArray();
-            list.forEach(item -> array.add(json(item)));
-            return array;
-        }
-        return new JsonPrimitive(tree.toString());
+        return new Gson().toJsonTree(YamlTree.read(TextFile.read(file)));
     }
 
     private static JsonObject document(Path file, JsonElement content) {

@@ -3,6 +3,7 @@ package dev.muster.cli.checker;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
+import dev.muster.cli.context.Converters;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
@@ -18,14 +19,11 @@ import dev.muster.tls.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -85,7 +83,7 @@ public final class CheckerCommand implements Callable<Integer> {
     }
 
     private ExitCode run(MusterClient client, CheckerOptions options, List<X509Certificate> authorities) {
-        try (RunningChecker checker = RunningChecker.start(client, options, authorities, this::log)) {
+        try (RunningChecker checker = RunningChecker.start(client, options, authorities, context::log)) {
             context.stop().await(checker.failure(), StopSignal.UNLIMITED);
             return ExitCode.OK;
         } catch (MusterException e) {
@@ -99,19 +97,13 @@ public final class CheckerCommand implements Callable<Integer> {
         }
     }
 
-    private void log(String line) {
-        context.console().talk(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
-    }
-
     private CheckerOptions options() {
         if (!Checkers.isGroup(group)) {
-            throw new CliException(ExitCode.INVALID, "--group: " + group + " (expected: " + Checkers.GROUP_RULE + ")");
+            throw CliException.invalid("--group: " + group, Checkers.GROUP_RULE);
         }
         if (name != null && !NAME.matcher(name).matches()) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    "--name: " + name
-                            + " (expected: 1 to 63 of a-z, 0-9, '.', '_' and '-', with a letter or digit at both ends)");
+            throw CliException.invalid(
+                    "--name: " + name, "1 to 63 of a-z, 0-9, '.', '_' and '-', with a letter or digit at both ends");
         }
         String host = HostName.orElse("localhost");
         String namespace = context.settings().namespaceOrDefault();
@@ -119,16 +111,8 @@ public final class CheckerCommand implements Callable<Integer> {
                 name == null ? randomName(host) : name,
                 host,
                 group,
-                parse("--service", () -> ServicePatterns.parse(services, namespace)),
-                parse("--allow", () -> AllowList.parse(allow)));
-    }
-
-    private static <T> T parse(String option, Supplier<T> parser) {
-        try {
-            return parser.get();
-        } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.INVALID, option + ": " + e.getMessage(), e);
-        }
+                Converters.parse("--service", () -> ServicePatterns.parse(services, namespace)),
+                Converters.parse("--allow", () -> AllowList.parse(allow)));
     }
 
     private List<X509Certificate> authorities() {

@@ -2,7 +2,6 @@
 package dev.muster.cli.cluster;
 
 import dev.muster.cli.doctor.Finding;
-import dev.muster.cli.doctor.Severity;
 import dev.muster.cli.output.NodeProblem;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
@@ -38,40 +37,36 @@ public final class ClusterHealth {
         List<Finding> problems = new ArrayList<>();
         statuses.stream()
                 .filter(status -> !status.ready())
-                .forEach(status -> problems.add(problem(
+                .forEach(status -> problems.add(Finding.problem(
                         status.node(),
                         status.node() + " does not serve" + reason(status),
                         "read the log of the node; it serves as soon as it hears a leader and has caught up")));
         statuses.stream()
                 .filter(status -> !status.grey().isEmpty())
-                .forEach(status -> problems.add(problem(
+                .forEach(status -> problems.add(Finding.problem(
                         status.node(),
                         status.node() + " is grey: " + status.grey(),
                         "check the disk and the load of its host")));
         statuses.forEach(status -> status.unreachablePorts().stream()
                 .filter(port -> hasAnswered(statuses, port.node()))
-                .forEach(port -> problems.add(problem(
+                .forEach(port -> problems.add(Finding.problem(
                         status.node(),
                         status.node() + " cannot reach " + port.node() + " at " + port.address()
                                 + (port.raft() ? " (Raft)" : " (clients)"),
                         "open this port in the firewalls of both hosts and of the network between them"))));
         if (statuses.stream().allMatch(status -> status.leader().isEmpty())) {
-            problems.add(problem(
+            problems.add(Finding.problem(
                     CLUSTER,
                     "no leader is known: writes wait until a majority of the nodes is running and connected",
                     "start the nodes that do not run"));
         }
         if (statuses.stream().map(NodeStatus::clusterId).distinct().count() > 1) {
-            problems.add(problem(
+            problems.add(Finding.problem(
                     CLUSTER,
                     "the endpoints belong to different clusters: name the nodes of one",
                     "correct `peers`, or --endpoints"));
         }
         return problems;
-    }
-
-    private static Finding problem(String subject, String problem, String remedy) {
-        return new Finding(Severity.PROBLEM, subject, problem, remedy);
     }
 
     /** Returns one sentence for each condition that does not affect the cluster yet. */

@@ -4,6 +4,7 @@ package dev.muster.cli.cluster;
 import dev.muster.cli.output.NodeRow;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.Member;
+import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
 import dev.muster.config.HostPort;
@@ -12,6 +13,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -38,6 +40,15 @@ public record ClusterNodes(List<NodeRow> nodes, List<Member> members) {
     public static ClusterNodes queryEndpoints(ClusterAdmin cluster) {
         List<NodeAnswer<NodeStatus>> answers = cluster.status();
         return of(answers, members(answers));
+    }
+
+    /** Queries one node. Empty if it does not answer. */
+    public static Optional<NodeStatus> queryOne(ClusterAdmin cluster, String address) {
+        try {
+            return Optional.of(cluster.status(address));
+        } catch (MusterException unreachable) {
+            return Optional.empty();
+        }
     }
 
     private static ClusterNodes of(List<NodeAnswer<NodeStatus>> answers, List<Member> members) {

@@ -51,9 +51,7 @@ public final class HashCommand implements Callable<Integer> {
         StateAgreement agreement = StateAgreement.of(nodes);
         Output output = context.output();
         output.list(HashView.COLUMNS, nodes, () -> HashView.document(nodes, agreement.label()));
-        if (ClusterAvailability.isUnreachable(nodes)) {
-            throw ClusterAvailability.unreachable(context.settings(), nodes);
-        }
+        ClusterAvailability.requireReachable(context.settings(), nodes);
         return report(agreement, output);
     }
 

@@ -2,7 +2,6 @@
 package dev.muster.cli.cluster;
 
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.JsonFields;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -27,17 +26,13 @@ public final class LeaderCommand {
                             defaultValue = "",
                             description = "The new leader. Default: any other node.")
                     String node) {
-        return context.withClient(client -> {
-                    String leader = client.cluster().transferLeadership(node);
-                    context.output()
-                            .result(
-                                    leader + " leads",
-                                    List.of(leader),
-                                    () -> new JsonFields()
-                                            .text("leader", leader)
-                                            .toObject());
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            String leader = client.cluster().transferLeadership(node);
+            context.output()
+                    .result(
+                            leader + " leads",
+                            List.of(leader),
+                            () -> new JsonFields().text("leader", leader).toObject());
+        });
     }
 }

@@ -2,7 +2,6 @@
 package dev.muster.cli.cluster;
 
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.MemberView;
 import dev.muster.client.Member;
@@ -36,12 +35,10 @@ public final class MembersCommand {
 
     @Command(name = "ls", header = "Lists the members of the cluster.")
     int ls() {
-        return context.withClient(client -> {
-                    List<Member> members = client.cluster().members();
-                    context.output().list(MemberView.COLUMNS, members, () -> MemberView.document(members));
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            List<Member> members = client.cluster().members();
+            context.output().list(MemberView.COLUMNS, members, () -> MemberView.document(members));
+        });
     }
 
     @Command(
@@ -104,22 +101,17 @@ public final class MembersCommand {
     }
 
     private int change(Consumer<MusterClient> request, String done) {
-        return context.withClient(client -> {
-                    request.accept(client);
-                    List<String> members = client.cluster().members().stream()
-                            .map(Member::node)
-                            .toList();
-                    context.output()
-                            .result(
-                                    done + "; the cluster has " + String.join(", ", members)
-                                            + " and survives the loss of " + (members.size() - 1) / 2,
-                                    members,
-                                    () -> new JsonFields()
-                                            .texts("members", members)
-                                            .toObject());
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            request.accept(client);
+            List<String> members =
+                    client.cluster().members().stream().map(Member::node).toList();
+            context.output()
+                    .result(
+                            done + "; the cluster has " + String.join(", ", members) + " and survives the loss of "
+                                    + (members.size() - 1) / 2,
+                            members,
+                            () -> new JsonFields().texts("members", members).toObject());
+        });
     }
 
     @Command(
@@ -140,31 +132,27 @@ public final class MembersCommand {
                             paramLabel = "FOLDER",
                             description = "The data folder of the node.")
                     Path data) {
-        return context.withClient(client -> {
-                    Path folder = data.toAbsolutePath().normalize();
-                    Path aside = folder.resolveSibling(
-                            folder.getFileName() + ".aside-" + TIMESTAMP.format(LocalDateTime.now(ZoneOffset.UTC)));
-                    Path kept;
-                    try {
-                        kept = new RejoinPreparation(client.cluster(), node, folder).setAside(aside);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException("cannot set " + folder + " aside: " + e, e);
-                    }
-                    context.output()
-                            .result(
-                                    kept.equals(aside)
-                                            ? folder + " is now " + aside
-                                            : node + " moves what is in " + folder + " to " + kept
-                                                    + " when it is started",
-                                    List.of(kept.toString()),
-                                    () -> new JsonFields()
-                                            .text("aside", kept.toString())
-                                            .toObject());
-                    context.output()
-                            .talk("next: start " + node
-                                    + "; delete that folder when 'muster status' shows it as caught up");
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            Path folder = data.toAbsolutePath().normalize();
+            Path aside = folder.resolveSibling(
+                    folder.getFileName() + ".aside-" + TIMESTAMP.format(LocalDateTime.now(ZoneOffset.UTC)));
+            Path kept;
+            try {
+                kept = new RejoinPreparation(client.cluster(), node, folder).setAside(aside);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot set " + folder + " aside: " + e, e);
+            }
+            context.output()
+                    .result(
+                            kept.equals(aside)
+                                    ? folder + " is now " + aside
+                                    : node + " moves what is in " + folder + " to " + kept + " when it is started",
+                            List.of(kept.toString()),
+                            () -> new JsonFields()
+                                    .text("aside", kept.toString())
+                                    .toObject());
+            context.output()
+                    .talk("next: start " + node + "; delete that folder when 'muster status' shows it as caught up");
+        });
     }
 }

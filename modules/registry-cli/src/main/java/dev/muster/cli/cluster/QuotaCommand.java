@@ -3,7 +3,6 @@ package dev.muster.cli.cluster;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.QuotaView;
 import dev.muster.client.MemoryQuota;
@@ -27,14 +26,12 @@ public final class QuotaCommand {
 
     @Command(name = "get", header = "Shows the quota, its use, and the ten largest services.")
     int get() {
-        return context.withClient(client -> {
-                    MemoryQuota quota = client.cluster().quota();
-                    Output output = context.output();
-                    output.list(QuotaView.COLUMNS, quota.largestServices(), () -> QuotaView.document(quota));
-                    output.talk(QuotaView.sentence(quota));
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            MemoryQuota quota = client.cluster().quota();
+            Output output = context.output();
+            output.list(QuotaView.COLUMNS, quota.largestServices(), () -> QuotaView.document(quota));
+            output.talk(QuotaView.sentence(quota));
+        });
     }
 
     @Command(
@@ -48,24 +45,21 @@ public final class QuotaCommand {
                                     + "Or 'default': a quarter of that heap, also after it has changed.")
                     String size) {
         long bytes = size.equals(DEFAULT) ? 0 : parse(size);
-        return context.withClient(client -> {
-                    MemoryQuota quota = client.cluster().setQuota(bytes);
-                    context.output()
-                            .result(
-                                    QuotaView.sentence(quota),
-                                    List.of(Long.toString(quota.bytes()), Long.toString(quota.usedBytes())),
-                                    () -> QuotaView.document(quota));
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            MemoryQuota quota = client.cluster().setQuota(bytes);
+            context.output()
+                    .result(
+                            QuotaView.sentence(quota),
+                            List.of(Long.toString(quota.bytes()), Long.toString(quota.usedBytes())),
+                            () -> QuotaView.document(quota));
+        });
     }
 
     private static long parse(String size) {
         try {
             return Values.size(MIN_BYTES, MAX_BYTES).apply(size);
         } catch (IllegalArgumentException e) {
-            throw new CliException(
-                    ExitCode.INVALID, "SIZE: " + size + " (expected: '" + DEFAULT + "', or " + e.getMessage() + ")");
+            throw CliException.invalid("SIZE: " + size, "'" + DEFAULT + "', or " + e.getMessage());
         }
     }
 }

@@ -5,7 +5,6 @@ import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.client.ClusterAdmin;
 import dev.muster.client.Member;
-import dev.muster.client.MusterException;
 import dev.muster.client.NodeStatus;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -18,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,12 +52,12 @@ final class RejoinPreparation {
                 .findFirst()
                 .orElseThrow(() -> refused("NODE: " + node + " (expected: a member, one of "
                         + members.stream().map(Member::node).toList() + ")"));
-        if (status(self).isPresent()) {
+        if (ClusterNodes.queryOne(cluster, self.address()).isPresent()) {
             throw refused(node + " runs: stop it first");
         }
         List<NodeStatus> others = members.stream()
                 .filter(member -> !member.node().equals(node))
-                .flatMap(member -> status(member).stream())
+                .flatMap(member -> ClusterNodes.queryOne(cluster, member.address()).stream())
                 .filter(NodeStatus::ready)
                 .toList();
         int majority = members.size() / 2 + 1;
@@ -102,14 +100,6 @@ final class RejoinPreparation {
             return file.tryLock();
         } catch (OverlappingFileLockException usedByThisProcess) {
             return null;
-        }
-    }
-
-    private Optional<NodeStatus> status(Member member) {
-        try {
-            return Optional.of(cluster.status(member.address()));
-        } catch (MusterException unreachable) {
-            return Optional.empty();
         }
     }
 

@@ -45,9 +45,7 @@ public final class SnapshotCommand {
 
     private ExitCode take(MusterClient client, String selected) {
         List<NodeAnswer<NodeStatus>> nodes = client.cluster().status();
-        if (ClusterAvailability.isUnreachable(nodes)) {
-            throw ClusterAvailability.unreachable(context.settings(), nodes);
-        }
+        ClusterAvailability.requireReachable(context.settings(), nodes);
         Output output = context.output();
         List<Row> rows = select(nodes, selected).stream()
                 .map(node -> new Row(name(node), take(client.cluster(), node, output)))
@@ -61,10 +59,8 @@ public final class SnapshotCommand {
                 .filter(node -> selected.isEmpty() || selected.equals(node.endpoint()) || selected.equals(name(node)))
                 .toList();
         if (matching.isEmpty()) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    "--node: " + selected
-                            + " (expected: the name or the address of a node that 'muster status' shows)");
+            throw CliException.invalid(
+                    "--node: " + selected, "the name or the address of a node that 'muster status' shows");
         }
         return matching;
     }

@@ -5,24 +5,19 @@ import dev.muster.client.NodeAnswer;
 import dev.muster.client.Position;
 import dev.muster.client.StateHash;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** The result of comparing the state hashes of the nodes. Computed by a pure function. */
 enum StateAgreement {
     /** All nodes that answered have the same revision and the same state hash. */
-    EQUAL("equal"),
+    EQUAL,
     /** No two nodes differ at the same revision, but some nodes are at an older revision. */
-    BEHIND("behind"),
+    BEHIND,
     /** Two nodes have different state hashes at the same revision: the state of one of them is corrupt. */
-    DIFFERENT("different"),
+    DIFFERENT,
     /** No node answered. */
-    UNKNOWN("unknown");
-
-    private final String label;
-
-    StateAgreement(String label) {
-        this.label = label;
-    }
+    UNKNOWN;
 
     /** Compares the answers. Ignores endpoints that did not answer. */
     static StateAgreement of(List<NodeAnswer<StateHash>> answers) {
@@ -46,7 +41,7 @@ enum StateAgreement {
 
     /** Returns the name in the JSON output. */
     String label() {
-        return label;
+        return name().toLowerCase(Locale.ROOT);
     }
 
     private record State(Position position, long hash) {}

@@ -50,9 +50,7 @@ public final class StatusCommand implements Callable<Integer> {
                 StatusView.COLUMNS,
                 cluster.nodes(),
                 () -> StatusView.document(cluster.nodes(), problems, backups, sites, cluster.failuresTolerated()));
-        if (ClusterAvailability.isUnreachable(nodes)) {
-            throw ClusterAvailability.unreachable(context.settings(), nodes);
-        }
+        ClusterAvailability.requireReachable(context.settings(), nodes);
         backups.known().forEach(backup -> output.talk(backup.sentence()));
         if (!backups.failure().isEmpty()) {
             output.talk(backups.failureSentence());

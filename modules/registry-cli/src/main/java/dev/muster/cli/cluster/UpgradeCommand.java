@@ -40,9 +40,7 @@ public final class UpgradeCommand {
 
     private ExitCode show(MusterClient client) {
         ClusterNodes cluster = ClusterNodes.query(client.cluster()).withoutOutsiders();
-        if (ClusterAvailability.isUnreachable(cluster.answers())) {
-            throw ClusterAvailability.unreachable(context.settings(), cluster.answers());
-        }
+        ClusterAvailability.requireReachable(context.settings(), cluster.answers());
         List<BackupReport> backups = RegisteredBackups.reports(client, cluster.answers(), Instant.now())
                 .known();
         List<UpgradeStep> steps = UpgradePlan.steps(cluster);
@@ -75,17 +73,13 @@ public final class UpgradeCommand {
                 "Before this, each node can return to the previous release. Afterwards it cannot."
             })
     int finish() {
-        return context.withClient(client -> {
-                    int level = client.cluster().finishUpgrade();
-                    context.output()
-                            .result(
-                                    "feature level " + level + " is active",
-                                    List.of(Integer.toString(level)),
-                                    () -> new JsonFields()
-                                            .number("featureLevel", level)
-                                            .toObject());
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            int level = client.cluster().finishUpgrade();
+            context.output()
+                    .result(
+                            "feature level " + level + " is active",
+                            List.of(Integer.toString(level)),
+                            () -> new JsonFields().number("featureLevel", level).toObject());
+        });
     }
 }

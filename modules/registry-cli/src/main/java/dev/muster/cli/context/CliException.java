@@ -19,6 +19,11 @@ public final class CliException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
+    /** Returns the error for an invalid value, such as {@code --days: 0}. */
+    public static CliException invalid(String given, String expected) {
+        return new CliException(ExitCode.INVALID, given + " (expected: " + expected + ")");
+    }
+
     public ExitCode exitCode() {
         return exitCode;
     }

@@ -37,8 +37,15 @@ public final class ClusterAvailability {
                         .isPresent());
     }
 
+    /** Fails if all endpoints were unreachable. */
+    public static void requireReachable(CommandSettings settings, List<? extends NodeAnswer<?>> nodes) {
+        if (isUnreachable(nodes)) {
+            throw unreachable(settings, nodes);
+        }
+    }
+
     /** Returns the error for a cluster without a reachable node, with the problem of the first one. */
-    public static CliException unreachable(CommandSettings settings, List<? extends NodeAnswer<?>> nodes) {
+    private static CliException unreachable(CommandSettings settings, List<? extends NodeAnswer<?>> nodes) {
         Endpoints endpoints = settings.endpoints();
         NodeAnswer<?> first = nodes.get(0);
         return new CliException(

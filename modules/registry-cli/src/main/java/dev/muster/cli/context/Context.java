@@ -12,11 +12,14 @@ import dev.muster.host.Deadline;
 import dev.muster.host.StopSignal;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -74,6 +77,11 @@ public final class Context {
         return console;
     }
 
+    /** Writes a line with the time to standard error, for commands that run until they are stopped. */
+    public void log(String line) {
+        console.talk(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
+    }
+
     public StopSignal stop() {
         return stop;
     }
@@ -86,6 +94,14 @@ public final class Context {
     /** Returns a client whose session has this TTL, and may outlast the command. */
     public MusterClient connect(Duration sessionTtl) {
         return connector.connect(settings(), sessionTtl);
+    }
+
+    /** Runs work that reports every failure by an exception, closes the client, and returns the exit code of success. */
+    public int run(Consumer<MusterClient> work) {
+        return callWithClient(client -> {
+            work.accept(client);
+            return ExitCode.OK.number();
+        });
     }
 
     /** Runs the work with a client and closes the client. */

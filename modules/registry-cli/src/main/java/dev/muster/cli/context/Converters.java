@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -115,6 +116,24 @@ public final class Converters {
         }
         throw new IllegalArgumentException(
                 text + " (expected: linearizable, local or bounded=DURATION, for instance bounded=5s)");
+    }
+
+    /** Runs a parser whose message names the invalid value. The error of the command begins with the source of the value. */
+    public static <T> T parse(String source, Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.INVALID, source + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Like {@link #parse(String, Supplier)}, for a parser whose message only says what it expects. */
+    public static <T> T parse(String source, String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw new CliException(ExitCode.INVALID, source + ": " + text + " (expected: " + e.getMessage() + ")", e);
+        }
     }
 
     private static <T> ITypeConverter<T> converter(Function<String, T> parser) {

@@ -106,14 +106,11 @@ public final class GlobalOptions {
     }
 
     private Optional<TlsFiles> tls(Map<String, String> environment) {
-        try {
-            return TlsFiles.parse(
-                    resolve("cacert", authorities, environment, "", Function.identity()),
-                    resolve("cert", certificate, environment, "", Function.identity()),
-                    resolve("key", key, environment, "", Function.identity()));
-        } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.INVALID, "--cacert, --cert, --key: " + e.getMessage(), e);
-        }
+        String authorityFile = resolve("cacert", authorities, environment, "", Function.identity());
+        String certificateFile = resolve("cert", certificate, environment, "", Function.identity());
+        String keyFile = resolve("key", key, environment, "", Function.identity());
+        return Converters.parse(
+                "--cacert, --cert, --key", () -> TlsFiles.parse(authorityFile, certificateFile, keyFile));
     }
 
     private static <T> T resolve(
@@ -124,11 +121,7 @@ public final class GlobalOptions {
             Function<String, T> parser) {
         String variable = "MUSTER_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
         String variableValue = environment.getOrDefault(variable, "");
-        String origin = option != null ? "--" + name : variable;
-        try {
-            return parser.apply(option != null ? option : variableValue.isEmpty() ? defaultValue : variableValue);
-        } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.INVALID, origin + ": " + e.getMessage(), e);
-        }
+        String text = option != null ? option : variableValue.isEmpty() ? defaultValue : variableValue;
+        return Converters.parse(option != null ? "--" + name : variable, () -> parser.apply(text));
     }
 }

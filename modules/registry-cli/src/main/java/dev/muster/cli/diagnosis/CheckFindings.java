@@ -2,7 +2,6 @@
 package dev.muster.cli.diagnosis;
 
 import dev.muster.cli.doctor.Finding;
-import dev.muster.cli.doctor.Severity;
 import dev.muster.client.Consistency;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
@@ -38,7 +37,8 @@ final class CheckFindings {
         } catch (MusterException e) {
             return e.reason() == MusterException.Reason.PERMISSION_DENIED
                     ? List.of()
-                    : List.of(note(
+                    : List.of(Finding.note(
+                            SUBJECT,
                             "the results of health checks could not be read: " + e.detail(),
                             "correct the other findings, and run this again"));
         }
@@ -63,12 +63,14 @@ final class CheckFindings {
                 .toList();
         List<Finding> shown = new ArrayList<>(all.subList(0, Math.min(all.size(), MAX_NAMED)));
         if (all.size() > MAX_NAMED) {
-            shown.add(note(
+            shown.add(Finding.note(
+                    SUBJECT,
                     "these are " + MAX_NAMED + " of " + all.size() + " health checks that do not pass",
                     "see 'muster services ls' and 'muster explain'"));
         }
         if (troubleFirst.size() > MAX_SERVICES) {
-            shown.add(note(
+            shown.add(Finding.note(
+                    SUBJECT,
                     "the health checks of only " + MAX_SERVICES + " of " + troubleFirst.size() + " services were read",
                     "the metric muster_checks counts all"));
         }
@@ -79,22 +81,14 @@ final class CheckFindings {
     private static Finding finding(ServiceInstance instance, CheckResult result) {
         String problem = instance.key() + ": " + result.sentence();
         if (result.problem().isNotRun()) {
-            return new Finding(
-                    Severity.WARNING,
+            return Finding.warning(
                     SUBJECT,
                     problem,
                     "correct the check as 'muster explain' says, or add its address to --allow of the checkers");
         }
         return result.reachedBy().isEmpty()
-                ? note(problem, "check that its program runs and answers")
-                : new Finding(
-                        Severity.WARNING,
-                        SUBJECT,
-                        problem,
-                        "examine the network between " + result.seenBy() + " and the instance");
-    }
-
-    private static Finding note(String problem, String remedy) {
-        return new Finding(Severity.NOTE, SUBJECT, problem, remedy);
+                ? Finding.note(SUBJECT, problem, "check that its program runs and answers")
+                : Finding.warning(
+                        SUBJECT, problem, "examine the network between " + result.seenBy() + " and the instance");
     }
 }

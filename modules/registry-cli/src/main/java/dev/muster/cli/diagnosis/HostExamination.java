@@ -27,6 +27,7 @@ import dev.muster.client.MusterException;
 import dev.muster.config.FileProblem;
 import dev.muster.config.HostPort;
 import dev.muster.config.UnreadableFileException;
+import dev.muster.config.node.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ final class HostExamination {
      */
     HostExamination(Context context, @Nullable Path config) {
         this.context = context;
-        this.file = config != null ? config : NodeSettings.defaultFile(context.environment());
+        this.file = config != null ? config : Settings.fileOnThisHost(context.environment());
         this.node = config != null || Files.exists(file) ? read(config != null) : Optional.empty();
         this.process = node.flatMap(NodeSettings::listen).flatMap(this::findProcess);
         this.given =
@@ -73,8 +74,7 @@ final class HostExamination {
         try {
             keeper = new GlobalOptions().resolve(HostVariables.beside(file), warning -> {});
         } catch (IOException | CliException e) {
-            findings.add(new Finding(
-                    Severity.WARNING,
+            findings.add(Finding.warning(
                     "configuration",
                     "the variables of the keeper beside " + file + " cannot be used: "
                             + (e instanceof IOException problem ? FileProblem.text(problem) : e.getMessage()),
@@ -105,11 +105,8 @@ final class HostExamination {
         } catch (IllegalArgumentException e) {
             problem = file + ": " + e.getMessage();
         }
-        findings.add(new Finding(
-                Severity.PROBLEM,
-                "configuration",
-                problem,
-                "correct the file; the node on this host was not examined"));
+        findings.add(
+                Finding.problem("configuration", problem, "correct the file; the node on this host was not examined"));
         return Optional.empty();
     }
 
@@ -118,8 +115,7 @@ final class HostExamination {
             return MemberProcess.find(new Member("", "", address.toString(), "", false))
                     .map(MemberProcess::process);
         } catch (CliException several) {
-            findings.add(new Finding(
-                    Severity.WARNING,
+            findings.add(Finding.warning(
                     "process",
                     String.valueOf(several.getMessage()),
                     "until then, the process of the node is not examined"));
@@ -130,11 +126,6 @@ final class HostExamination {
     /** Returns the configuration file of the node on this host, which may be missing. */
     Path file() {
         return file;
-    }
-
-    /** Returns the settings of the node on this host; empty if there is none. */
-    Optional<NodeSettings> node() {
-        return node;
     }
 
     /** Returns the settings for calls to the cluster, with the certificates of the node if there are no others. */
@@ -166,8 +157,7 @@ final class HostExamination {
         try {
             return context.callWithoutDiscovery(settings, client -> ask(client, settings));
         } catch (MusterException | IllegalArgumentException | IllegalStateException e) {
-            findings.add(new Finding(
-                    Severity.PROBLEM,
+            findings.add(Finding.problem(
                     "cluster",
                     "the nodes could not be asked: " + e.getMessage(),
                     "correct the endpoints and certificates of this command"));
@@ -195,22 +185,17 @@ final class HostExamination {
                 .forEach(warning ->
                         shown.add(Finding.ofMessage(Severity.WARNING, "status", warning, "read the log of this node")));
         ClusterHealth.outsiders(nodes)
-                .ifPresent(text -> shown.add(new Finding(
-                        Severity.NOTE,
-                        "cluster",
-                        text,
-                        "remove them from the endpoints unless they belong to a standby site")));
+                .ifPresent(text -> shown.add(Finding.note(
+                        "cluster", text, "remove them from the endpoints unless they belong to a standby site")));
         if (UpgradeHint.hint(nodes.withoutOutsiders().answers()).isPresent()) {
-            shown.add(new Finding(
-                    Severity.NOTE,
+            shown.add(Finding.note(
                     "versions",
                     "all nodes support a higher feature level than the active one",
                     "run 'muster upgrade finish' when no node has to return to the old release"));
         }
         String unqueried = nodes.unqueried().stream().map(Member::node).collect(Collectors.joining(", "));
         if (!unqueried.isEmpty()) {
-            shown.add(new Finding(
-                    Severity.WARNING,
+            shown.add(Finding.warning(
                     "cluster",
                     "members that are not among the endpoints were not examined: " + unqueried,
                     "add them to `peers`, or name them with --endpoints"));

@@ -2,7 +2,6 @@
 package dev.muster.cli.diagnosis;
 
 import dev.muster.cli.doctor.Finding;
-import dev.muster.cli.doctor.Severity;
 import dev.muster.cli.output.SitesView;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.site.SiteReport;
@@ -47,6 +46,6 @@ final class SiteFindings {
     }
 
     private static Finding warning(String problem, String remedy) {
-        return new Finding(Severity.WARNING, "sites", problem, remedy);
+        return Finding.warning("sites", problem, remedy);
     }
 }

@@ -12,15 +12,15 @@ package dev.muster.cli.doctor;
 public record Finding(Severity severity, String subject, String problem, String remedy) {
     private static final String SEPARATOR = "; ";
 
-    static Finding problem(String subject, String problem, String remedy) {
+    public static Finding problem(String subject, String problem, String remedy) {
         return new Finding(Severity.PROBLEM, subject, problem, remedy);
     }
 
-    static Finding warning(String subject, String problem, String remedy) {
+    public static Finding warning(String subject, String problem, String remedy) {
         return new Finding(Severity.WARNING, subject, problem, remedy);
     }
 
-    static Finding note(String subject, String problem, String remedy) {
+    public static Finding note(String subject, String problem, String remedy) {
         return new Finding(Severity.NOTE, subject, problem, remedy);
     }
 

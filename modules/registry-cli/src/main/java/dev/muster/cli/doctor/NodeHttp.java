@@ -2,6 +2,7 @@
 package dev.muster.cli.doctor;
 
 import dev.muster.config.HostPort;
+import dev.muster.config.node.Ports;
 import dev.muster.tls.TlsCredentials;
 import dev.muster.tls.TlsFiles;
 import java.io.IOException;
@@ -16,8 +17,6 @@ import java.util.Optional;
 
 /** Sends requests to the HTTP ports of nodes. Uses no proxy and follows no redirects. Thread-safe. */
 public final class NodeHttp {
-    /** The HTTP port of a node is this much higher than its client port. */
-    private static final int PORT_OFFSET = 2;
 
     private final HttpClient client;
     private final String scheme;
@@ -57,7 +56,7 @@ public final class NodeHttp {
      * @throws IOException if the node does not answer in time
      */
     public Answer get(HostPort node, String path, int maxBytes) throws IOException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(scheme + "://" + node.plus(PORT_OFFSET) + path))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(scheme + "://" + node.plus(Ports.HTTP_OFFSET) + path))
                 .timeout(timeout)
                 .build();
         try {

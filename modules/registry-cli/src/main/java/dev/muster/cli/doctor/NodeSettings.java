@@ -43,11 +43,6 @@ public record NodeSettings(
         peers = List.copyOf(peers);
     }
 
-    /** Returns the configuration file that counts if the user has named none. It may be missing. */
-    public static Path defaultFile(Map<String, String> environment) {
-        return Settings.fileOnThisHost(environment);
-    }
-
     /**
      * Reads the settings as the node does; nothing if they describe no node. An empty variable counts as unset, as everywhere in the
      * command line.

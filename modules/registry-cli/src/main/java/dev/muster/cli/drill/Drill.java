@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.drill;
 
+import dev.muster.cli.cluster.ClusterNodes;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
@@ -12,10 +13,8 @@ import dev.muster.client.EventPair;
 import dev.muster.client.Member;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
-import dev.muster.client.NodeStatus;
 import dev.muster.host.Deadline;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,12 +79,15 @@ final class Drill {
                     throw new CliException(
                             ExitCode.ERROR, "writes are not answered after " + stepTimeout.toSeconds() + " s");
                 }
+                List<Member> serving = members.stream()
+                        .filter(member -> recovered || !member.equals(node.member()))
+                        .toList();
                 return new Result(
                         name,
                         node.member().node(),
                         load.acknowledged(),
                         load.unacknowledged(),
-                        countLost(load, recovered ? members : without(members, node.member())),
+                        countLost(load, serving),
                         load.duplicates(),
                         Optional.of(load.longestGapSince(injected)),
                         recovery);
@@ -172,19 +174,10 @@ final class Drill {
         return node;
     }
 
-    private static List<Member> without(List<Member> members, Member missing) {
-        List<Member> others = new ArrayList<>(members);
-        others.remove(missing);
-        return others;
-    }
-
     private boolean isHealthy(Member member) {
-        try {
-            NodeStatus status = client.cluster().status(member.address());
-            return status.ready() && status.grey().isEmpty();
-        } catch (MusterException unreachable) {
-            return false;
-        }
+        return ClusterNodes.queryOne(client.cluster(), member.address())
+                .filter(status -> status.ready() && status.grey().isEmpty())
+                .isPresent();
     }
 
     /**

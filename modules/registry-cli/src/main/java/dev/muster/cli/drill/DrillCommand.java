@@ -72,14 +72,11 @@ public final class DrillCommand {
                             description = "The length of the pause, 100ms to 30s. Default: 5s")
                     Duration length) {
         if (length.compareTo(MIN_PAUSE) < 0 || length.compareTo(MAX_PAUSE) > 0) {
-            throw new CliException(
-                    ExitCode.INVALID, "--for: " + DurationText.human(length) + " (expected: 100ms to 30s)");
+            throw CliException.invalid("--for: " + DurationText.human(length), "100ms to 30s");
         }
         if (stepTimeout.compareTo(length) <= 0) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    "--wait: " + DurationText.human(stepTimeout) + " (expected: longer than --for, "
-                            + DurationText.human(length) + ")");
+            throw CliException.invalid(
+                    "--wait: " + DurationText.human(stepTimeout), "longer than --for, " + DurationText.human(length));
         }
         return fault("leader-pause", "is paused for " + DurationText.human(length), yes, node -> {
             node.pause(length);
@@ -134,8 +131,7 @@ public final class DrillCommand {
 
     private void checkStepTimeout() {
         if (stepTimeout.compareTo(MIN_WAIT) < 0 || stepTimeout.compareTo(MAX_WAIT) > 0) {
-            throw new CliException(
-                    ExitCode.INVALID, "--wait: " + DurationText.human(stepTimeout) + " (expected: 1s to 10m)");
+            throw CliException.invalid("--wait: " + DurationText.human(stepTimeout), "1s to 10m");
         }
     }
 }

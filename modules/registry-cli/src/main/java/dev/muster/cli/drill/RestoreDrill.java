@@ -3,6 +3,7 @@ package dev.muster.cli.drill;
 
 import dev.muster.backup.Restore;
 import dev.muster.cli.backup.BackupCommand;
+import dev.muster.cli.cluster.ClusterNodes;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
@@ -10,7 +11,7 @@ import dev.muster.cli.load.AckedLoad;
 import dev.muster.cli.output.DrillView;
 import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
-import dev.muster.client.MusterException;
+import dev.muster.client.NodeStatus;
 import dev.muster.config.FileProblem;
 import dev.muster.files.DurableFile;
 import java.io.IOException;
@@ -113,11 +114,9 @@ final class RestoreDrill {
     }
 
     private static boolean serves(MusterClient restoredClient, String endpoint) {
-        try {
-            return restoredClient.cluster().status(endpoint).ready();
-        } catch (MusterException unreachable) {
-            return false;
-        }
+        return ClusterNodes.queryOne(restoredClient.cluster(), endpoint)
+                .filter(NodeStatus::ready)
+                .isPresent();
     }
 
     private void kill(Process node) {

@@ -3,7 +3,6 @@ package dev.muster.cli.events;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Converters.Target;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.SinceArgument;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
@@ -47,9 +46,7 @@ final class EventOptions {
     EventQuery toQuery(String namespace) {
         EventQuery query = EventQuery.all().namespace(namespace).actor(actor);
         if (service != null && (instance != null || !service.id().isEmpty())) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    "--service: " + service.service() + " (expected: a service, or --instance alone)");
+            throw CliException.invalid("--service: " + service.service(), "a service, or --instance alone");
         }
         if (service != null) {
             query = query.service(service.service());

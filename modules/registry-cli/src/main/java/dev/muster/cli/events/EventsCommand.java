@@ -3,7 +3,6 @@ package dev.muster.cli.events;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.EventView;
 import dev.muster.cli.output.Output;
 import dev.muster.client.Consistency;
@@ -45,23 +44,21 @@ public final class EventsCommand {
                                     + "state of the node that answers. Default: linearizable")
                     Consistency consistency) {
         if (limit < 1) {
-            throw new CliException(ExitCode.INVALID, "--limit: " + limit + " (expected: 1 or more)");
+            throw CliException.invalid("--limit: " + limit, "1 or more");
         }
         EventQuery query = options.toQuery(context.settings().namespace())
                 .newestFirst(true)
                 .consistency(consistency);
-        return context.withClient(client -> {
-                    List<RegistryEvent> events = new ArrayList<>(
-                            client.events().list(query).limit(limit).toList());
-                    Collections.reverse(events);
-                    Output output = context.output();
-                    output.list(EventView.COLUMNS, events, () -> EventView.document(events));
-                    if (events.isEmpty()) {
-                        output.talk("no events found");
-                    }
-                    return ExitCode.OK;
-                })
-                .number();
+        return context.run(client -> {
+            List<RegistryEvent> events =
+                    new ArrayList<>(client.events().list(query).limit(limit).toList());
+            Collections.reverse(events);
+            Output output = context.output();
+            output.list(EventView.COLUMNS, events, () -> EventView.document(events));
+            if (events.isEmpty()) {
+                output.talk("no events found");
+            }
+        });
     }
 
     @Command(
@@ -77,7 +74,7 @@ public final class EventsCommand {
             @Option(names = "--for", paramLabel = "DURATION", description = "Stops after this time.") @Nullable
                     Duration length) {
         if (count != null && count < 1) {
-            throw new CliException(ExitCode.INVALID, "--count: " + count + " (expected: 1 or more)");
+            throw CliException.invalid("--count: " + count, "1 or more");
         }
         EventQuery query = options.toQuery(context.settings().namespace());
         return context.withClient(client -> new EventTailPrinter(context, client.events())

@@ -3,7 +3,6 @@ package dev.muster.cli.events;
 
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
-import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.FailoverView;
 import dev.muster.cli.output.FailoverView.Line;
 import dev.muster.cli.output.Output;
@@ -48,12 +47,12 @@ public final class FailoversCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (limit < 1 || limit > 1_000) {
-            throw new CliException(ExitCode.INVALID, "--limit: " + limit + " (expected: 1 to 1000)");
+            throw CliException.invalid("--limit: " + limit, "1 to 1000");
         }
-        return context.withClient(this::show).number();
+        return context.run(this::show);
     }
 
-    private ExitCode show(MusterClient client) {
+    private void show(MusterClient client) {
         EventLog log = client.events();
         List<Line> lines = new ArrayList<>(
                 log.list(EventQuery.all().types(EventType.LEADER_CHANGED).newestFirst(true))
@@ -66,7 +65,6 @@ public final class FailoversCommand implements Callable<Integer> {
         if (lines.isEmpty()) {
             output.talk("the retained events contain no change of the leader");
         }
-        return ExitCode.OK;
     }
 
     /**

@@ -83,7 +83,7 @@ public final class ApplyCommand implements Callable<Integer> {
         for (String place : places) {
             switch (place) {
                 // An unset variable of a script must not stand for the working directory.
-                case "" -> throw new CliException(ExitCode.INVALID, "--file: empty (expected: a file, a folder or -)");
+                case "" -> throw CliException.invalid("--file: empty", "a file, a folder or -");
                 case "-" -> files.add("standard input", System.in);
                 default -> files.add(Path.of(place));
             }

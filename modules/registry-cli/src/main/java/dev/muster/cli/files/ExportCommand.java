@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.files;
 
-import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
+import dev.muster.cli.context.Converters;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.Format;
 import dev.muster.cli.output.Output;
@@ -57,11 +57,7 @@ public final class ExportCommand implements Callable<Integer> {
         if (owner == null) {
             return any -> true;
         }
-        try {
-            Optional<Owner> wanted = Optional.of(Owner.ofFile(owner));
-            return instance -> Owner.of(instance).equals(wanted);
-        } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.INVALID, "--owner: " + owner + " (expected: " + e.getMessage() + ")", e);
-        }
+        Optional<Owner> wanted = Optional.of(Converters.parse("--owner", owner, Owner::ofFile));
+        return instance -> Owner.of(instance).equals(wanted);
     }
 }

@@ -65,7 +65,7 @@ public final class KeeperCommand {
 
     @Command(name = "ps", header = "Lists the units and their state.")
     int ps() {
-        JsonObject answer = request("ps", null);
+        JsonObject answer = socket().ps();
         List<JsonObject> units = UnitView.units(answer);
         Output output = context.output();
         output.list(UnitView.COLUMNS, units, () -> answer);
@@ -111,7 +111,7 @@ public final class KeeperCommand {
 
     @Command(name = "reload", header = "Runs the check of a unit and then its reload command.")
     int reload(@Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit) {
-        return sendAndPrint("reload", unit);
+        return print(unit, request("reload", unit));
     }
 
     @Command(
@@ -134,7 +134,7 @@ public final class KeeperCommand {
 
     @Command(name = "resume", header = "Ends a pause.")
     int resume(@Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit) {
-        return sendAndPrint("resume", unit);
+        return print(unit, request("resume", unit));
     }
 
     @Command(name = "logs", header = "Prints the last lines of the log of a unit.")
@@ -147,7 +147,7 @@ public final class KeeperCommand {
                             description = "The maximum number of lines, 1 to 10000. Default: 100")
                     int count) {
         if (count < 1 || count > 10_000) {
-            throw new CliException(ExitCode.INVALID, "--lines: " + count + " (expected: 1 to 10000)");
+            throw CliException.invalid("--lines: " + count, "1 to 10000");
         }
         Path file = Path.of(request("log", unit).get("file").getAsString());
         List<String> lines = tail(file, count);
@@ -197,17 +197,13 @@ public final class KeeperCommand {
         return print(unit, answer);
     }
 
-    private int sendAndPrint(String verb, String unit) {
-        return print(unit, request(verb, unit));
-    }
-
     private int print(String unit, JsonObject answer) {
         String sentence = answer.get("said").getAsString();
         context.output().result(sentence, List.of(unit), () -> answer);
         return ExitCode.OK.number();
     }
 
-    private JsonObject request(String verb, @Nullable String unit) {
+    private JsonObject request(String verb, String unit) {
         return socket().send(newRequest(verb, unit));
     }
 
@@ -228,9 +224,7 @@ public final class KeeperCommand {
             if (files.allMatch(file -> file.endsWith("lost+found"))) {
                 return Optional.empty();
             }
-            JsonObject request = new JsonObject();
-            request.addProperty("do", "ps");
-            return Optional.of(new KeeperSocket(data).send(request));
+            return Optional.of(new KeeperSocket(data).ps());
         } catch (CliException e) {
             throw new IOException(e.getMessage(), e);
         } catch (IOException e) {

@@ -6,10 +6,10 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
-import java.io.ByteArrayOutputStream;
+import dev.muster.cli.output.JsonFields;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -19,12 +19,16 @@ import java.nio.file.Path;
  * keeper closes each connection, even if it has no answer. Stateless.
  */
 final class KeeperSocket {
-    private static final int BUFFER = 64 * 1024;
 
     private final Path data;
 
     KeeperSocket(Path data) {
         this.data = data;
+    }
+
+    /** Returns the state of all units. */
+    JsonObject ps() {
+        return send(new JsonFields().text("do", "ps").toObject());
     }
 
     /**
@@ -44,11 +48,10 @@ final class KeeperSocket {
     private JsonObject answer(JsonObject request) {
         Path socket = data.resolve("control");
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            ByteBuffer line = ByteBuffer.wrap((request + "\n").getBytes(StandardCharsets.UTF_8));
-            while (line.hasRemaining()) {
-                channel.write(line);
-            }
-            return JsonParser.parseString(readAll(channel)).getAsJsonObject();
+            Channels.newOutputStream(channel).write((request + "\n").getBytes(StandardCharsets.UTF_8));
+            byte[] answer = Channels.newInputStream(channel).readAllBytes();
+            return JsonParser.parseString(new String(answer, StandardCharsets.UTF_8))
+                    .getAsJsonObject();
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.UNREACHABLE,
@@ -58,15 +61,5 @@ final class KeeperSocket {
         } catch (JsonParseException | IllegalStateException e) {
             throw new CliException(ExitCode.ERROR, "the keeper at " + socket + " did not answer; see its log", e);
         }
-    }
-
-    private static String readAll(SocketChannel channel) throws IOException {
-        ByteArrayOutputStream answer = new ByteArrayOutputStream();
-        ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
-        while (channel.read(buffer) >= 0) {
-            answer.write(buffer.array(), 0, buffer.position());
-            buffer.clear();
-        }
-        return answer.toString(StandardCharsets.UTF_8);
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.keeper;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
@@ -41,7 +40,7 @@ final class UnitWaiter {
                 "has not stopped",
                 "down",
                 each -> phase(each).equals("down"));
-        String end = text(down, "end");
+        String end = UnitView.text(down, "end");
         if (!end.isEmpty()) {
             context.output().talk(unit + ": " + end);
         }
@@ -63,7 +62,7 @@ final class UnitWaiter {
                 "ready",
                 each -> hasFailed(each, start) || isReady(each, start));
         if (!isReady(last, start)) {
-            String reason = text(last, "note");
+            String reason = UnitView.text(last, "note");
             throw new CliException(
                     ExitCode.ERROR,
                     unit + " was not ready when it ended" + (reason.isEmpty() ? "" : ": " + reason)
@@ -109,25 +108,18 @@ final class UnitWaiter {
     }
 
     private JsonObject status() {
-        JsonObject request = new JsonObject();
-        request.addProperty("do", "ps");
-        return UnitView.units(keeper.send(request)).stream()
-                .filter(each -> text(each, "unit").equals(unit))
+        return UnitView.units(keeper.ps()).stream()
+                .filter(each -> UnitView.text(each, "unit").equals(unit))
                 .findFirst()
                 .orElseThrow(() -> new CliException(
                         ExitCode.ERROR, "the keeper has no unit " + unit + "; see 'muster keeper ps'"));
     }
 
     private static String phase(JsonObject status) {
-        return text(status, "phase");
+        return UnitView.text(status, "phase");
     }
 
     private static long starts(JsonObject status) {
         return status.get("starts").getAsLong();
-    }
-
-    private static String text(JsonObject object, String name) {
-        JsonElement value = object.get(name);
-        return value == null ? "" : value.getAsString();
     }
 }

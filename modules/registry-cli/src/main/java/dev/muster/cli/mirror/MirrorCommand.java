@@ -12,8 +12,6 @@ import dev.muster.sync.sites.Site;
 import dev.muster.sync.sites.Sites;
 import dev.muster.sync.sites.SitesFile;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -89,13 +87,9 @@ public final class MirrorCommand implements Callable<Integer> {
         // Never closed: the copies would end with its session.
         MusterClient local = context.connect(sites.stale());
         try (RunningMirror mirror =
-                new RunningMirror(sites, local, site -> Objects.requireNonNull(clients.get(site)), this::log)) {
+                new RunningMirror(sites, local, site -> Objects.requireNonNull(clients.get(site)), context::log)) {
             context.stop().await(mirror.failure(), StopSignal.UNLIMITED);
             return ExitCode.OK;
         }
-    }
-
-    private void log(String line) {
-        context.console().talk(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
     }
 }

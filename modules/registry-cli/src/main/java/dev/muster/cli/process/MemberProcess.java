@@ -6,22 +6,13 @@ import dev.muster.cli.context.ExitCode;
 import dev.muster.client.Member;
 import dev.muster.config.FileProblem;
 import dev.muster.config.HostPort;
-import dev.muster.host.ListenerTable;
+import dev.muster.host.ListeningProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.UnknownHostException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A member of the cluster whose process runs on this host. The process is the one that listens at the member's address and
@@ -31,11 +22,10 @@ import java.util.stream.Stream;
  * @param process its process
  */
 public record MemberProcess(Member member, ProcessHandle process) {
-    private static final Path PROC = Path.of("/proc");
 
     /** Returns whether the member's address belongs to this host. */
     public static boolean isLocal(Member member) {
-        return !localAddresses(HostPort.parse(member.address())).isEmpty();
+        return ListeningProcesses.isLocal(HostPort.parse(member.address()));
     }
 
     /**
@@ -45,28 +35,15 @@ public record MemberProcess(Member member, ProcessHandle process) {
      */
     public static Optional<MemberProcess> find(Member member) {
         HostPort address = HostPort.parse(member.address());
-        Set<String> sockets = socketsAt(address);
-        List<ProcessHandle> holders;
-        try (Stream<ProcessHandle> all = ProcessHandle.allProcesses()) {
-            holders = all.filter(process -> !Collections.disjoint(openFiles(process), sockets))
-                    .toList();
-        }
+        ListeningProcesses listening = ListeningProcesses.at(address);
+        List<ProcessHandle> holders = listening.visible();
         if (holders.isEmpty()) {
             return Optional.empty();
         }
-        // A socket without a visible holder is that of another user.
-        if (holders.size() > 1 || !openFiles(holders.get(0)).containsAll(sockets)) {
+        if (holders.size() > 1 || listening.hasHidden()) {
             throw severalProcesses(address, holders);
         }
         return Optional.of(new MemberProcess(member, holders.get(0)));
-    }
-
-    private static Set<String> socketsAt(HostPort address) {
-        try {
-            return ListenerTable.read(address.port()).socketsAt(localAddresses(address));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static CliException severalProcesses(HostPort address, List<ProcessHandle> visible) {
@@ -104,42 +81,6 @@ public record MemberProcess(Member member, ProcessHandle process) {
             new ProcessBuilder("/bin/sh", "-c", script).start();
         } catch (IOException e) {
             throw new UncheckedIOException(FileProblem.text(e), e);
-        }
-    }
-
-    /** Returns the addresses of a host name that belong to this host. */
-    private static List<InetAddress> localAddresses(HostPort address) {
-        List<InetAddress> local = new ArrayList<>();
-        try {
-            for (InetAddress each : InetAddress.getAllByName(address.host())) {
-                if (each.isLoopbackAddress()
-                        || each.isAnyLocalAddress()
-                        || NetworkInterface.getByInetAddress(each) != null) {
-                    local.add(each);
-                }
-            }
-            return local;
-        } catch (UnknownHostException e) {
-            return List.of();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static Set<String> openFiles(ProcessHandle process) {
-        try (Stream<Path> files = Files.list(PROC.resolve(process.pid() + "/fd"))) {
-            return files.map(MemberProcess::target).collect(Collectors.toSet());
-        } catch (IOException | UncheckedIOException e) {
-            // The process has ended or belongs to another user.
-            return Set.of();
-        }
-    }
-
-    private static String target(Path link) {
-        try {
-            return Files.readSymbolicLink(link).toString();
-        } catch (IOException e) {
-            return "";
         }
     }
 }

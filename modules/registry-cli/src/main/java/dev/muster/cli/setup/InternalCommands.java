@@ -11,6 +11,7 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.node.Endpoints;
+import dev.muster.host.PortListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ public final class InternalCommands {
     @Command(name = "listen", header = "Listens on the endpoints until the end of input, for a test of the network.")
     int listen() {
         try {
-            Listener.listen(endpoints().addresses(), () -> context.console().data("listening"), System.in);
+            PortListener.listen(endpoints().addresses(), () -> context.console().data("listening"), System.in);
             return ExitCode.OK.number();
         } catch (IOException e) {
             throw new CliException(ExitCode.ERROR, String.valueOf(e.getMessage()), e);

@@ -70,22 +70,18 @@ record FirstSite(List<Node> nodes) {
         }
         contact.ifPresent(last -> addresses.addAll(last.endpoints()));
         if (addresses.isEmpty()) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    "the backup does not say where the nodes of the first site are (expected: --endpoints HOST:PORT,..."
-                            + " with all of them)");
+            throw CliException.invalid(
+                    "the backup does not say where the nodes of the first site are",
+                    "--endpoints HOST:PORT,... with all of them");
         }
         if (contact.filter(SiteContact::tls).isPresent() && settings.tls().isEmpty()) {
-            throw new CliException(
-                    ExitCode.INVALID,
-                    "the nodes of the first site use TLS, so that they would not answer this command (expected: --cacert,"
-                            + " --cert and --key, or their variables)");
+            throw CliException.invalid(
+                    "the nodes of the first site use TLS, so that they would not answer this command",
+                    "--cacert, --cert and --key, or their variables");
         }
         for (String address : lost) {
             if (!addresses.contains(address)) {
-                throw new CliException(
-                        ExitCode.INVALID,
-                        "--lost: " + address + " (expected: one of " + String.join(", ", addresses) + ")");
+                throw CliException.invalid("--lost: " + address, "one of " + String.join(", ", addresses));
             }
         }
         List<NodeAnswer<NodeStatus>> answers =

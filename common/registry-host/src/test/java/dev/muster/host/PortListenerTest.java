@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.setup;
+package dev.muster.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-final class ListenerTest {
+final class PortListenerTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     @Test
@@ -26,8 +26,8 @@ final class ListenerTest {
             port = other.getLocalPort();
             endpoints = List.of(LOOPBACK.getHostAddress() + ":" + port);
             assertThatIOException()
-                    .isThrownBy(
-                            () -> Listener.listen(endpoints, () -> listened.set(true), InputStream.nullInputStream()))
+                    .isThrownBy(() ->
+                            PortListener.listen(endpoints, () -> listened.set(true), InputStream.nullInputStream()))
                     .withMessageStartingWith("cannot listen at " + endpoints.get(0));
             assertThat(listened).isFalse();
         }
@@ -35,7 +35,7 @@ final class ListenerTest {
             assertThatCode(() -> new Socket(LOOPBACK, port).close()).doesNotThrowAnyException();
             listened.set(true);
         };
-        Listener.listen(endpoints, connect, InputStream.nullInputStream());
+        PortListener.listen(endpoints, connect, InputStream.nullInputStream());
         assertThat(listened).isTrue();
         assertThatCode(() -> new ServerSocket(port, 1, LOOPBACK).close()).doesNotThrowAnyException();
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.cli.setup;
+package dev.muster.host;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Listens on the ports of a node that does not run yet, so that other hosts can test their connections. Stateless. */
-final class Listener {
+public final class PortListener {
     /** The kernel completes connections in the backlog. This program never accepts them. */
     private static final int BACKLOG = 50;
 
-    private Listener() {}
+    private PortListener() {}
 
     /**
      * Listens until the end of the input.
@@ -22,7 +22,7 @@ final class Listener {
      * @param listening runs as soon as all ports are open
      * @throws IOException if a port cannot be opened; the message names it
      */
-    static void listen(List<String> endpoints, Runnable listening, InputStream input) throws IOException {
+    public static void listen(List<String> endpoints, Runnable listening, InputStream input) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
             for (String endpoint : endpoints) {
