@@ -11,6 +11,7 @@ import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.unit.Unit;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -154,26 +155,24 @@ final class ControlCommands {
             throw new IllegalArgumentException("limit: " + limit + " (expected: 1 to " + MAX_INCIDENTS + ")");
         }
         String unit = request.has("unit") ? requiredText(request, "unit") : "";
-        JsonArray all = new JsonArray();
-        for (Incident incident : journal.newest(
-                (int) limit, each -> unit.isEmpty() || each.unit().equals(unit))) {
-            all.add(JSON.toJsonTree(incident));
-        }
+        return incidentList(journal.newest(
+                (int) limit, each -> unit.isEmpty() || each.unit().equals(unit)));
+    }
+
+    private static JsonObject incidentList(List<Incident> incidents) {
         JsonObject answer = new JsonObject();
-        answer.add("incidents", all);
+        answer.add("incidents", JSON.toJsonTree(incidents));
         return answer;
     }
 
     private JsonObject incident(JsonObject request) {
         String id = requiredText(request, "id");
-        JsonArray all = new JsonArray();
-        journal.newest(MAX_INCIDENTS, each -> each.id().equals(id)).forEach(each -> all.add(JSON.toJsonTree(each)));
+        List<Incident> all = journal.newest(MAX_INCIDENTS, each -> each.id().equals(id));
         if (all.isEmpty()) {
             throw new IllegalArgumentException(
                     "incident " + id + " (expected: the id of an incident; see 'muster keeper incidents')");
         }
-        JsonObject answer = new JsonObject();
-        answer.add("incidents", all);
+        JsonObject answer = incidentList(all);
         answer.addProperty(
                 "bundle",
                 archive.open(id.substring(id.lastIndexOf('.') + 1))

@@ -168,7 +168,7 @@ final class Keeper implements AutoCloseable {
     private void tick() {
         for (Unit unit : List.copyOf(units.values())) {
             try {
-                unit.tick(unit.after().stream().allMatch(this::isReadyOrEnded));
+                unit.tick(unit.manifest().after().stream().allMatch(this::isReadyOrEnded));
             } catch (RuntimeException e) {
                 LOG.error("cannot process unit {}; please report this", unit.unit(), e);
             } catch (Error e) {

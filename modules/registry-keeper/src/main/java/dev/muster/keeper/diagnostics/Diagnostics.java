@@ -4,7 +4,6 @@ package dev.muster.keeper.diagnostics;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -188,10 +187,6 @@ public final class Diagnostics {
 
     /** Copies up to one byte more than the maximum, so that the output detects truncation. */
     private static void copy(FileChannel channel, OutputStream out) throws IOException {
-        ByteBuffer buffer = ByteBuffer.allocate((int) MAX_LOG_BYTES + 1);
-        while (buffer.hasRemaining() && channel.read(buffer) >= 0) {
-            // One read may return only a part of the file.
-        }
-        Channels.newChannel(out).write(buffer.flip());
+        out.write(Channels.newInputStream(channel).readNBytes((int) MAX_LOG_BYTES + 1));
     }
 }

@@ -41,11 +41,6 @@ public final class RouteTemplate {
         this.text = text;
     }
 
-    /** Renders the configuration for these instances. */
-    public String render(String service, String endpoint, List<ServiceInstance> serving) {
-        return text(service, upstreams(endpoint, serving));
-    }
-
     /**
      * Converts instances to upstreams in the same order. Skips instances without the endpoint, with weight 0, or with a
      * host that is neither a host name nor an IP address.

@@ -13,7 +13,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +34,6 @@ public final class IncidentArchive {
     private final Path root;
     private final ArchiveBounds bounds;
     private final InstantSource clock;
-    private final List<ArchivedIncident> interrupted = new ArrayList<>();
 
     /** An incident in progress. */
     public final class Draft {
@@ -146,11 +144,6 @@ public final class IncidentArchive {
         return list().stream().filter(incident -> incident.id().equals(id)).findFirst();
     }
 
-    /** The incomplete incidents of earlier processes that {@link #open} archived, newest last. */
-    public synchronized List<ArchivedIncident> interrupted() {
-        return List.copyOf(interrupted);
-    }
-
     private void recover() throws IOException {
         List<Path> unfinished;
         try (Stream<Path> folders = Files.list(root)) {
@@ -167,7 +160,7 @@ public final class IncidentArchive {
             }
             if (Files.isRegularFile(folder.resolve(DESCRIPTION), LinkOption.NOFOLLOW_LINKS)) {
                 removeUnfinished(folder);
-                interrupted.add(archive(folder, name.get()));
+                archive(folder, name.get());
             } else {
                 DurableFile.deleteFolder(folder);
             }

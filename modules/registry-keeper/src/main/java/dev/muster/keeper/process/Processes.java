@@ -75,20 +75,18 @@ public final class Processes {
 
     /** The number of processes that the kernel's OOM killer has killed since boot; 0 if unknown. */
     public long oomKills() {
-        try (Stream<String> lines = Files.lines(PROC.resolve("vmstat"))) {
-            return lines.filter(line -> line.startsWith(OOM_KILLS))
-                    .mapToLong(line -> Long.parseLong(line.substring(OOM_KILLS.length())))
-                    .sum();
-        } catch (IOException | UncheckedIOException e) {
-            return 0;
-        }
+        return figure("vmstat", OOM_KILLS);
     }
 
     /** The memory that is available for a new process, in bytes; 0 if unknown. */
     public long availableMemory() {
-        try (Stream<String> lines = Files.lines(PROC.resolve("meminfo"))) {
-            return lines.filter(line -> line.startsWith(AVAILABLE))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << KIB_BITS)
+        return figure("meminfo", AVAILABLE) << KIB_BITS;
+    }
+
+    private static long figure(String file, String label) {
+        try (Stream<String> lines = Files.lines(PROC.resolve(file))) {
+            return lines.filter(line -> line.startsWith(label))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                     .sum();
         } catch (IOException | UncheckedIOException e) {
             return 0;

@@ -12,12 +12,12 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.host.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -54,7 +54,7 @@ public final class UnitRegistrations implements AutoCloseable {
     /** The desired states that the thread has not applied yet, by unit. Empty means deregistered. */
     private final Map<String, Optional<DesiredRegistration>> pending = new LinkedHashMap<>();
     /** The present registrations by unit. Only the thread changes them. */
-    private final Map<String, Entry> entries = new HashMap<>();
+    private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
     /** Receives the results of registrations. */
     public interface Listener {
@@ -110,7 +110,7 @@ public final class UnitRegistrations implements AutoCloseable {
 
     /** The reason why a unit is not registered as desired; empty if the registry is merely unreachable. */
     public Optional<String> problem(String unit) {
-        Entry entry = entry(unit);
+        Entry entry = entries.get(unit);
         if (entry == null) {
             return Optional.empty();
         }
@@ -163,7 +163,7 @@ public final class UnitRegistrations implements AutoCloseable {
     }
 
     private @Nullable Registration activeRegistration(String unit) {
-        Entry entry = entry(unit);
+        Entry entry = entries.get(unit);
         Registration registration = entry == null ? null : entry.registration;
         return registration != null && registration.state() == Registration.State.REGISTERED ? registration : null;
     }
@@ -190,19 +190,19 @@ public final class UnitRegistrations implements AutoCloseable {
     }
 
     private void reconcile(String unit, Optional<DesiredRegistration> desired) {
-        Entry entry = entry(unit);
+        Entry entry = entries.get(unit);
         Registration registration = entry == null ? null : entry.registration;
         if (entry != null
                 && desired.filter(next -> next.start == entry.desired.start).isPresent()) {
             ServiceInstance instance = desired.get().instance;
             if (registration == null) {
-                setEntry(unit, new Entry(entry.desired.with(instance, entry.desired.claim), null, entry.problem));
+                entries.put(unit, new Entry(entry.desired.with(instance, entry.desired.claim), null, entry.problem));
             } else {
                 setStatus(unit, registration, instance.status());
             }
             return;
         }
-        setEntry(unit, null);
+        entries.remove(unit);
         if (registration != null) {
             registration.close();
         }
@@ -234,8 +234,8 @@ public final class UnitRegistrations implements AutoCloseable {
             return;
         }
         Registration registration = client.announce(desired.instance, desired.claim);
-        Entry previous = entry(unit);
-        setEntry(unit, new Entry(desired, registration, previous == null ? "" : previous.problem));
+        Entry previous = entries.get(unit);
+        entries.put(unit, new Entry(desired, registration, previous == null ? "" : previous.problem));
         registration.onState(state -> {
             if (state == Registration.State.REGISTERED) {
                 listener.registered(unit, desired.start, registration.claim());
@@ -248,13 +248,13 @@ public final class UnitRegistrations implements AutoCloseable {
 
     /** Handles the registry's answer to a registration. */
     private void handleOutcome(String unit, Registration registration) {
-        Entry entry = entry(unit);
+        Entry entry = entries.get(unit);
         if (entry == null || entry.registration != registration) {
             return;
         }
         DesiredRegistration withoutClaim = entry.desired.with(registration.instance(), "");
         switch (registration.state()) {
-            case REGISTERED -> setEntry(unit, new Entry(entry.desired, registration, ""));
+            case REGISTERED -> entries.put(unit, new Entry(entry.desired, registration, ""));
             case FENCED -> register(unit, withoutClaim, true);
             case REFUSED -> {
                 String problem =
@@ -268,15 +268,15 @@ public final class UnitRegistrations implements AutoCloseable {
     /** Schedules another attempt, which is skipped if the desired state has changed by then. */
     private void retryLater(
             String unit, DesiredRegistration desired, String problem, Duration interval, boolean fenced) {
-        Entry previous = entry(unit);
-        setEntry(unit, new Entry(desired, null, problem));
+        Entry previous = entries.get(unit);
+        entries.put(unit, new Entry(desired, null, problem));
         if (!problem.isEmpty() && (previous == null || !problem.equals(previous.problem))) {
             listener.notRegistered(unit, desired.start, problem);
         }
         long millis = interval.toMillis();
         var unused = thread.schedule(
                 () -> runLogged(unit, () -> {
-                    Entry entry = entry(unit);
+                    Entry entry = entries.get(unit);
                     if (entry != null && entry.registration == null && entry.desired.start == desired.start) {
                         register(unit, entry.desired, fenced);
                     }
@@ -291,22 +291,6 @@ public final class UnitRegistrations implements AutoCloseable {
         } catch (RuntimeException e) {
             if (!thread.isShutdown()) {
                 LOG.error("cannot update the registration of unit {}", unit, e);
-            }
-        }
-    }
-
-    private @Nullable Entry entry(String unit) {
-        synchronized (entries) {
-            return entries.get(unit);
-        }
-    }
-
-    private void setEntry(String unit, @Nullable Entry entry) {
-        synchronized (entries) {
-            if (entry == null) {
-                entries.remove(unit);
-            } else {
-                entries.put(unit, entry);
             }
         }
     }

@@ -57,13 +57,8 @@ final class ExternalUnit implements Unit {
     }
 
     @Override
-    public String unit() {
-        return manifest.unit();
-    }
-
-    @Override
-    public List<String> after() {
-        return manifest.after();
+    public Manifest manifest() {
+        return manifest;
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -23,9 +22,11 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
                 : new ExternalUnit(manifest, context, registry);
     }
 
-    String unit();
+    Manifest manifest();
 
-    List<String> after();
+    default String unit() {
+        return manifest().unit();
+    }
 
     /** Whether units that depend on this one may start: it is ready, stopped or given up. */
     boolean isReadyOrEnded();

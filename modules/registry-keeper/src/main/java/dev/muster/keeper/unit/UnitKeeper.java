@@ -104,13 +104,8 @@ final class UnitKeeper implements Unit {
     }
 
     @Override
-    public String unit() {
-        return manifest.unit();
-    }
-
-    @Override
-    public List<String> after() {
-        return manifest.after();
+    public Manifest manifest() {
+        return manifest;
     }
 
     @Override

@@ -36,7 +36,7 @@ final class RouteTemplatesTest {
 
     private static String render(String name, List<ServiceInstance> instances) throws IOException {
         return new RouteTemplate(Files.readString(TEMPLATES.resolve(name + ".template")))
-                .render("orders", "http", instances);
+                .text("orders", RouteTemplate.upstreams("http", instances));
     }
 
     private static String yaml(String name, List<ServiceInstance> instances) throws IOException {

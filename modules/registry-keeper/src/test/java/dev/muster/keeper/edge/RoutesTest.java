@@ -293,7 +293,7 @@ final class RoutesTest {
     @Test
     void templateSaysWhatIsWritten() {
         String text = new RouteTemplate("backend ${service}\n  server ${host}_${port} ${host}:${port}\n${none}  none\n")
-                .render("orders", "http", List.of(instance("a", 1), instance("b", 2)));
+                .text("orders", RouteTemplate.upstreams("http", List.of(instance("a", 1), instance("b", 2))));
 
         assertThat(text).isEqualTo("backend orders\n  server 10.0.0.1_1 10.0.0.1:1\n  server 10.0.0.1_2 10.0.0.1:2\n");
     }

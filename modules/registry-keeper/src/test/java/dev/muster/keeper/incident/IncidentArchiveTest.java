@@ -90,11 +90,10 @@ final class IncidentArchiveTest {
         assertThat(second.list())
                 .extracting(ArchivedIncident::id, ArchivedIncident::bytes)
                 .containsExactly(tuple("1", 30L));
-        assertThat(second.interrupted()).isEqualTo(second.list());
         try (var files = Files.list(root())) {
             assertThat(files).hasSize(1);
         }
-        assertThat(open(BOUNDS).interrupted()).isEmpty();
+        assertThat(open(BOUNDS).list()).isEqualTo(second.list());
     }
 
     @Test
