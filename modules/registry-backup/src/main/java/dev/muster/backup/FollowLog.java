@@ -2,6 +2,7 @@
 package dev.muster.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.muster.files.Checksums;
 import dev.muster.files.DurableFile;
 import dev.muster.v1.FollowBackupResponse;
 import java.io.BufferedInputStream;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Set;
-import java.util.zip.CRC32C;
 
 /**
  * The log file of a followed backup: the frames from the server that follow the base. Each frame is preceded by its
@@ -65,8 +65,8 @@ final class FollowLog implements AutoCloseable {
         byte[] body = frame.toByteArray();
         write(ByteBuffer.allocate(HEADER_BYTES + body.length)
                 .putInt(body.length)
-                .putInt(checksum(length(body.length)))
-                .putInt(checksum(body))
+                .putInt(Checksums.of(length(body.length)))
+                .putInt(Checksums.of(body))
                 .put(body)
                 .flip());
         channel.force(false);
@@ -85,7 +85,7 @@ final class FollowLog implements AutoCloseable {
                 int length = in.readInt();
                 int lengthChecksum = in.readInt();
                 int bodyChecksum = in.readInt();
-                if (lengthChecksum != checksum(length(length)) || length < 0 || length > MAX_FRAME_BYTES) {
+                if (lengthChecksum != Checksums.of(length(length)) || length < 0 || length > MAX_FRAME_BYTES) {
                     if ((length | lengthChecksum | bodyChecksum) == 0 && isZero(in)) {
                         return offset;
                     }
@@ -95,7 +95,7 @@ final class FollowLog implements AutoCloseable {
                 if (body.length < length) {
                     return offset;
                 }
-                if (checksum(body) != bodyChecksum) {
+                if (Checksums.of(body) != bodyChecksum) {
                     throw damaged(file, offset);
                 }
                 sink.accept(parse(file, body, offset), offset);
@@ -129,12 +129,6 @@ final class FollowLog implements AutoCloseable {
 
     private static byte[] length(int length) {
         return ByteBuffer.allocate(Integer.BYTES).putInt(length).array();
-    }
-
-    private static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 
     private void write(ByteBuffer bytes) throws IOException {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.backup;
 
+import dev.muster.files.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -9,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * What a followed backup knew of its cluster when it last heard from it. Immutable.
@@ -33,14 +33,14 @@ public record SiteContact(Instant time, long revision, List<String> endpoints, b
     byte[] encode() {
         String body = "time=" + time + "\nrevision=" + Long.toUnsignedString(revision) + "\nendpoints="
                 + String.join(",", endpoints) + "\ntls=" + tls + "\n";
-        return (body + CHECK + checksum(body) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (body + CHECK + Checksums.hex(body) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Returns nothing if the bytes are damaged. */
     static Optional<SiteContact> decode(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         int check = text.lastIndexOf(CHECK);
-        if (check < 0 || !text.substring(check).strip().equals(CHECK + checksum(text.substring(0, check)))) {
+        if (check < 0 || !text.substring(check).strip().equals(CHECK + Checksums.hex(text.substring(0, check)))) {
             return Optional.empty();
         }
         Map<String, String> fields = new LinkedHashMap<>();
@@ -59,11 +59,5 @@ public record SiteContact(Instant time, long revision, List<String> endpoints, b
         } catch (DateTimeException | NumberFormatException e) {
             return Optional.empty();
         }
-    }
-
-    private static String checksum(String body) {
-        CRC32C crc = new CRC32C();
-        crc.update(body.getBytes(StandardCharsets.UTF_8));
-        return Long.toHexString(crc.getValue());
     }
 }

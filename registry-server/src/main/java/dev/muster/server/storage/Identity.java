@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.storage;
 
+import dev.muster.files.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,14 +78,14 @@ public record Identity(
         String body = fields.entrySet().stream()
                 .map(field -> field.getKey() + "=" + field.getValue() + "\n")
                 .collect(Collectors.joining());
-        return (body + "check=" + checksum(body) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (body + "check=" + Checksums.hex(body) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Returns null if the bytes are damaged or have another format. */
     static @Nullable Identity decode(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         int check = text.lastIndexOf("check=");
-        if (check < 0 || !text.substring(check).strip().equals("check=" + checksum(text.substring(0, check)))) {
+        if (check < 0 || !text.substring(check).strip().equals("check=" + Checksums.hex(text.substring(0, check)))) {
             return null;
         }
         Map<String, String> fields = new LinkedHashMap<>();
@@ -107,11 +107,5 @@ public record Identity(
                 fields.getOrDefault("cluster", ""),
                 Phase.valueOf(fields.getOrDefault("phase", Phase.MEMBER.name())),
                 founders);
-    }
-
-    private static String checksum(String body) {
-        CRC32C crc = new CRC32C();
-        crc.update(body.getBytes(StandardCharsets.UTF_8));
-        return Long.toHexString(crc.getValue());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.preflight;
 
+import dev.muster.files.Checksums;
 import dev.muster.files.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * A checksummed copy of the Ratis file with the members, which has no checksum. A flipped bit in that file may change
@@ -41,7 +41,7 @@ public final class MembersCopy {
             return;
         }
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length);
-        bytes.put(MAGIC).putInt(checksum(content)).put(content);
+        bytes.put(MAGIC).putInt(Checksums.of(content)).put(content);
         DurableFile.replace(file, bytes.array());
     }
 
@@ -55,14 +55,8 @@ public final class MembersCopy {
             return Optional.empty();
         }
         byte[] content = Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length);
-        return ByteBuffer.wrap(bytes).getInt(MAGIC.length) == checksum(content)
+        return ByteBuffer.wrap(bytes).getInt(MAGIC.length) == Checksums.of(content)
                 ? Optional.of(content)
                 : Optional.empty();
-    }
-
-    private static int checksum(byte[] content) {
-        CRC32C crc = new CRC32C();
-        crc.update(content);
-        return (int) crc.getValue();
     }
 }

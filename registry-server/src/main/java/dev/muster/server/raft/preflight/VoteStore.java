@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.preflight;
 
+import dev.muster.files.Checksums;
 import dev.muster.files.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,8 +73,6 @@ public final class VoteStore {
     /** The format is {@code TERM VOTED-FOR CRC32C}, separated by spaces. */
     private static String encode(VoteRecord vote) {
         String words = vote.term() + " " + vote.votedFor() + " ";
-        CRC32C crc = new CRC32C();
-        crc.update(words.getBytes(StandardCharsets.UTF_8));
-        return words + Long.toHexString(crc.getValue());
+        return words + Checksums.hex(words);
     }
 }
