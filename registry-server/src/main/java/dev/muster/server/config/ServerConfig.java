@@ -65,14 +65,6 @@ public record ServerConfig(
         standby = List.copyOf(standby);
     }
 
-    /** The entry of this node in {@code peers}. */
-    public ConfiguredMember self() {
-        return peers.stream()
-                .filter(peer -> peer.name().equals(node))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("node " + node + " (expected: one of " + peers + ")"));
-    }
-
     /** The longest time without contact to a leader before an election starts: twice {@link #electionTimeout}. */
     public Duration electionTimeoutMax() {
         return electionTimeout.plus(electionTimeout);

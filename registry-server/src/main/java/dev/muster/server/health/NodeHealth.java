@@ -17,16 +17,12 @@ public final class NodeHealth {
     private volatile Findings findings = Findings.NONE;
     private volatile Memory memory = Memory.UNKNOWN;
 
-    /** Adds a listener that runs after each change of {@link #isMember} or {@link #degradedBecause}. */
+    /** Adds a listener that runs after each change of the membership or {@link #degradedBecause}. */
     public void addListener(Runnable listener) {
         listeners.add(listener);
     }
 
-    /** Whether this node is a member of its cluster. Other nodes do not serve. */
-    public boolean isMember() {
-        return member;
-    }
-
+    /** Sets whether this node is a member of its cluster. Other nodes do not serve. */
     public void setMember(boolean isMember) {
         member = isMember;
         listeners.forEach(Runnable::run);

@@ -48,24 +48,16 @@ final class PeerRpc implements RaftServerRpc {
     private final PeerServer server;
     private final Map<RaftPeerId, RaftPeer> peers = new ConcurrentHashMap<>();
 
-    PeerRpc(
-            RaftServer raft,
-            RpcType type,
-            InetSocketAddress listen,
-            PeerLinkFactory links,
-            VoteStore votes,
-            FailoverTimings failoverTimings,
-            FollowerReadiness readiness,
-            SnapshotReceiver snapshots,
-            LogDivergence divergence) {
+    PeerRpc(RaftServer raft, RpcType type, PeerRpcType.Components parts) {
         this.type = type;
-        this.links = links;
-        this.votes = votes;
-        this.failoverTimings = failoverTimings;
+        this.links = parts.links();
+        this.votes = parts.votes();
+        this.failoverTimings = parts.failoverTimings();
         this.server = new PeerServer(
-                listen,
+                parts.listen(),
                 links.connector().security(),
-                new PeerRequests(raft, votes, failoverTimings, readiness, snapshots, divergence));
+                new PeerRequests(
+                        raft, votes, failoverTimings, parts.readiness(), parts.snapshots(), parts.divergence()));
     }
 
     @Override

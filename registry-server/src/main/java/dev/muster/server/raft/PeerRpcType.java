@@ -24,7 +24,8 @@ public final class PeerRpcType implements RpcType {
     /** Called by Ratis. */
     public PeerRpcType() {}
 
-    private record Components(
+    /** What the transport and the appenders of a node use. */
+    record Components(
             InetSocketAddress listen,
             QuorumContact contact,
             PeerLinkFactory links,
@@ -34,20 +35,9 @@ public final class PeerRpcType implements RpcType {
             SnapshotReceiver snapshots,
             LogDivergence divergence) {}
 
-    static Parameters parameters(
-            InetSocketAddress listen,
-            QuorumContact contact,
-            PeerLinkFactory links,
-            VoteStore votes,
-            FailoverTimings failoverTimings,
-            FollowerReadiness readiness,
-            SnapshotReceiver snapshots,
-            LogDivergence divergence) {
+    static Parameters parameters(Components components) {
         Parameters parameters = new Parameters();
-        parameters.put(
-                COMPONENTS,
-                new Components(listen, contact, links, votes, failoverTimings, readiness, snapshots, divergence),
-                Components.class);
+        parameters.put(COMPONENTS, components, Components.class);
         return parameters;
     }
 
@@ -69,16 +59,7 @@ public final class PeerRpcType implements RpcType {
 
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
-            return new PeerRpc(
-                    server,
-                    type,
-                    components.listen,
-                    components.links,
-                    components.votes,
-                    components.failoverTimings,
-                    components.readiness,
-                    components.snapshots,
-                    components.divergence);
+            return new PeerRpc(server, type, components);
         }
 
         @Override

@@ -240,7 +240,7 @@ public final class RaftReplica implements Replica {
                 .setGroup(group)
                 .setStateMachineRegistry(id -> stateMachine)
                 .setProperties(RatisProperties.create(folder, options))
-                .setParameters(PeerRpcType.parameters(
+                .setParameters(PeerRpcType.parameters(new PeerRpcType.Components(
                         PeerLinkFactory.parseAddress(config.listenAddress()),
                         quorumContact,
                         PeerLinkFactory.create(electionTimeouts, addresses, connector),
@@ -248,7 +248,7 @@ public final class RaftReplica implements Replica {
                         failoverTimings,
                         followerReadiness,
                         new SnapshotReceiver(snapshots, fatal),
-                        new LogDivergence(folder, fatal)))
+                        new LogDivergence(folder, fatal))))
                 // The default of Ratis formats the disk.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();

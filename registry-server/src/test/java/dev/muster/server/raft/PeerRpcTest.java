@@ -29,6 +29,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
@@ -61,16 +62,22 @@ final class PeerRpcTest {
         rpc = new PeerRpc(
                 (RaftServer) Fake.of(Map.of(), RaftServer.class),
                 new PeerRpcType(),
-                ANY_PORT,
-                new PeerLinkFactory(
-                        () -> Duration.ofSeconds(10),
-                        new PeerAddresses(List.of()),
-                        new PeerConnector(PeerSecurity.PLAINTEXT)),
-                new VoteStore(folder.resolve("none"), folder),
-                timings,
-                new FollowerReadiness(() -> Duration.ofSeconds(1), () -> TermIndex.INITIAL_VALUE, nanos::get),
-                new SnapshotReceiver(new SnapshotStore(data), (cause, message, why) -> {}),
-                new LogDivergence(data, (cause, message, why) -> {}));
+                new PeerRpcType.Components(
+                        ANY_PORT,
+                        new QuorumContact(
+                                RaftPeerId.valueOf("n1"),
+                                () -> (RaftConfiguration) Fake.of(Map.of(), RaftConfiguration.class),
+                                nanos::get,
+                                new IllegalStateException("does not lead")),
+                        new PeerLinkFactory(
+                                () -> Duration.ofSeconds(10),
+                                new PeerAddresses(List.of()),
+                                new PeerConnector(PeerSecurity.PLAINTEXT)),
+                        new VoteStore(folder.resolve("none"), folder),
+                        timings,
+                        new FollowerReadiness(() -> Duration.ofSeconds(1), () -> TermIndex.INITIAL_VALUE, nanos::get),
+                        new SnapshotReceiver(new SnapshotStore(data), (cause, message, why) -> {}),
+                        new LogDivergence(data, (cause, message, why) -> {})));
     }
 
     @AfterEach

@@ -15,11 +15,6 @@ public record ConfiguredMember(String name, HostPort client) {
         return client.plus(Ports.RAFT_OFFSET);
     }
 
-    /** The address at which others reach its HTTP port. */
-    public HostPort http() {
-        return client.plus(Ports.HTTP_OFFSET);
-    }
-
     @Override
     public String toString() {
         return name + "=" + client;

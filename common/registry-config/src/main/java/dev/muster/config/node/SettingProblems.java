@@ -13,11 +13,6 @@ final class SettingProblems {
         lines.add(problem + " [" + origin + "]");
     }
 
-    /** Adds a problem without an origin. */
-    void add(String problem) {
-        lines.add(problem);
-    }
-
     /** Throws a {@link ConfigException} with all problems if there are any. */
     void throwIfAny() {
         if (!lines.isEmpty()) {
