@@ -200,6 +200,12 @@ function refusal({ status, retryAfter }, body) {
   const message = fromNode ? body.message : `HTTP ${status}, not from Muster`;
   if (status === 429 && (retryAfter || !fromNode)) return new Retry(message, { after: Number(retryAfter) * 1000 || 1000 });
   if (!fromNode || TRANSIENT.has(body.code)) return new Retry(message, { uncertain: !fromNode || status === 504 });
-  const needsHint = status === 403 && !/ask an operator/.test(message);
+  const needsHint = status === 403 && !lacksPermission(body);
   return new MusterError(body.code, needsHint ? `${message}; ${body.hint}` : message);
 }
+
+/**
+ * The message of such a refusal contains its hint. Nodes up to 0.4.0 send no kind.
+ * @param {Json} body
+ */
+const lacksPermission = ({ kind, message }) => (kind ? kind === 'MISSING_PERMISSION' : /ask an operator/.test(message));

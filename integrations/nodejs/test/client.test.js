@@ -62,7 +62,7 @@ test('bad input is named', async (t) => {
 });
 
 /** Starts nodes that deny views. They answer a lookup with one instance, whose id tells the node. */
-async function openAtDenyingNodes(t) {
+async function openAtDenyingNodes(t, fields = {}) {
   const asked = [];
   const nodes = ['a', 'b', 'c'].map(async (id) => {
     const server = http.createServer((request, response) => {
@@ -71,7 +71,7 @@ async function openAtDenyingNodes(t) {
       const instance = { id, endpoints: [{ name: 'http', host: 'h' }], metadata: {} };
       const list = { epochId: '1', epochOrdinal: 1, revision: 1, instances: [instance] };
       const denial = { code: 'PERMISSION_DENIED', message: 'ask an operator', hint: 'ask an operator for a role' };
-      response.writeHead(isView ? 403 : 200).end(JSON.stringify(isView ? denial : list));
+      response.writeHead(isView ? 403 : 200).end(JSON.stringify(isView ? { ...denial, ...fields } : list));
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.after(() => server.close());
@@ -93,6 +93,17 @@ test('a denied view says so once, and before the timeout', async (t) => {
   const { client } = await openAtDenyingNodes(t);
   const read = client.view('secret').instances({ signal: AbortSignal.timeout(10_000) });
   await assert.rejects(read, { code: 'PERMISSION_DENIED', message: 'ask an operator' });
+});
+
+test('the kind of a denial decides whether its hint is added', async (t) => {
+  for (const [fields, message] of [
+    [{ kind: 'MISSING_PERMISSION', message: 'other words' }, 'other words'],
+    [{ kind: 'FOREIGN_ORIGIN' }, 'ask an operator; ask an operator for a role'],
+    [{ message: 'of an older node' }, 'of an older node; ask an operator for a role'],
+  ]) {
+    const { client } = await openAtDenyingNodes(t, fields);
+    await assert.rejects(client.view('secret').instances(), { message });
+  }
 });
 
 test('a burst is bounded, and renewals pass it', async (t) => {

@@ -73,6 +73,7 @@ class SlowNode(BaseHTTPRequestHandler):
         body = dict.fromkeys(["epochId", "epochOrdinal", "revision", "lease", "incarnation", "instances", "token"], 1)
         body.update(handle="h", validMillis=60_000)
         denial = {"code": "PERMISSION_DENIED", "message": "ask an operator", "hint": "ask an operator for a role"}
+        denial.update(self.server.denial)
         self.send_response_only(403 if "secret" in self.path else 200)
         self.end_headers()
         self.wfile.write(json.dumps(denial if "secret" in self.path else body).encode())
@@ -86,6 +87,7 @@ class SlowNodeTest(unittest.TestCase):
         node.socket.listen(1000)
         node.handle_error = lambda *_: None  # The client may hang up before an answer.
         node.burst, node.answered, node.unanswered = False, [], []
+        node.denial = {}
         threading.Thread(target=node.serve_forever, args=(0.01,)).start()
         self.addCleanup(node.server_close)
         self.addCleanup(node.shutdown)
@@ -107,6 +109,14 @@ class SlowNodeTest(unittest.TestCase):
     def test_denied_view_says_so_once_and_before_the_timeout(self):
         self.assertRaisesRegex(muster.MusterError, "^ask an operator$", self.client.view("secret").instances)
         self.assertLess(len(self.node.answered), 8)
+
+    def test_kind_of_a_denial_decides_whether_its_hint_is_added(self):
+        self.node.denial = {"kind": "MISSING_PERMISSION", "message": "other words"}
+        self.assertRaisesRegex(muster.MusterError, "^other words$", self.client.lookup, "secret")
+        self.node.denial = {"kind": "FOREIGN_ORIGIN"}
+        self.assertRaisesRegex(muster.MusterError, "^ask an operator; ask", self.client.lookup, "secret")
+        self.node.denial = {"message": "of an older node"}
+        self.assertRaisesRegex(muster.MusterError, "^of an older node; ask", self.client.lookup, "secret")
 
     def test_rejected_certificate_names_the_options(self):
         def reject(connection, *_):

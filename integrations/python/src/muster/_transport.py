@@ -208,9 +208,16 @@ def _refusal(response: HTTPResponse, body: Json) -> Exception:
         return Retry(message, after=int(after) if after.isdecimal() else 1)
     if not from_node or body["code"] in TRANSIENT:
         return Retry(message, uncertain=not from_node or response.status == 504)
-    if response.status == 403 and "ask an operator" not in message:
+    if response.status == 403 and not _lacks_permission(body):
         message += f"; {body['hint']}"
     return MusterError(message, body["code"])
+
+
+def _lacks_permission(body: Json) -> bool:
+    """The message of such a refusal contains its hint. Nodes up to 0.4.0 send no kind."""
+    if "kind" in body:
+        return bool(body["kind"] == "MISSING_PERMISSION")
+    return "ask an operator" in body["message"]
 
 
 def _describe(error: Exception) -> str:
