@@ -45,6 +45,14 @@ final class JavaPageTest {
     }
 
     @Test
+    void maintenanceStartsAndEnds() throws IOException, ReflectiveOperationException {
+        try (MusterTestServer registry = MusterTestServer.start()) {
+            String example = examples.get(4).replace("127.0.0.1:7440", registry.endpoint());
+            assertThat(JavaLines.compile(folder, example).run()).contains("restart host 10.0.0.5");
+        }
+    }
+
+    @Test
     void aTestStartsARegistry() throws IOException, ReflectiveOperationException {
         assertThat(JavaLines.compile(folder, examples.get(2)).run()).contains("payments/p1");
     }

@@ -54,14 +54,21 @@ public interface FleetAdmin {
      */
     record Gap(Instant until, String reason) {}
 
-    /** How a service or a host stands, from worst to best. */
+    /** How a service or a host stands. {@link #DOWN}, {@link #DEGRADED} and {@link #HEALTHY} judge the instances that are not in maintenance. */
     enum Condition {
         /** No instance serves with a weight above 0. */
         DOWN,
         /** Some instances serve. Others do not, or have the weight 0, or are lost or held, or their check fails or does not run. */
         DEGRADED,
         /** All instances serve. */
-        HEALTHY
+        HEALTHY,
+        /** The service or the host is in maintenance, or all its instances are and no loss counts. Listed before the healthy ones. */
+        MAINTENANCE;
+
+        /** Returns whether something is wrong. Maintenance is planned, so it is no trouble. */
+        public boolean isTrouble() {
+            return this == DOWN || this == DEGRADED;
+        }
     }
 
     /**
@@ -75,6 +82,7 @@ public interface FleetAdmin {
      * @param failingChecks the instances whose check fails
      * @param idleChecks the instances whose check does not run
      * @param zeroWeight the serving instances with the weight 0
+     * @param inMaintenance the instances in maintenance, which never count as held or for their checks
      */
     record Health(
             Condition condition,
@@ -84,7 +92,21 @@ public interface FleetAdmin {
             int lost,
             int failingChecks,
             int idleChecks,
-            int zeroWeight) {}
+            int zeroWeight,
+            int inMaintenance) {
+        /** Creates the numbers of instances without maintenance. */
+        public Health(
+                Condition condition,
+                int instances,
+                int serving,
+                int held,
+                int lost,
+                int failingChecks,
+                int idleChecks,
+                int zeroWeight) {
+            this(condition, instances, serving, held, lost, failingChecks, idleChecks, zeroWeight, 0);
+        }
+    }
 
     /**
      * Versions or zones.
@@ -126,6 +148,7 @@ public interface FleetAdmin {
      * @param cause the same as a text for people
      * @param acknowledgedBy empty while the loss counts
      * @param mayChange whether the caller may acknowledge it
+     * @param inMaintenance whether it does not count because of maintenance; it is then acknowledged by the actor of that maintenance
      */
     record Loss(
             InstanceKey key,
@@ -134,5 +157,18 @@ public interface FleetAdmin {
             Explanation.Reason reason,
             String cause,
             Optional<String> acknowledgedBy,
-            boolean mayChange) {}
+            boolean mayChange,
+            boolean inMaintenance) {
+        /** Creates a loss outside of maintenance. */
+        public Loss(
+                InstanceKey key,
+                String host,
+                Instant time,
+                Explanation.Reason reason,
+                String cause,
+                Optional<String> acknowledgedBy,
+                boolean mayChange) {
+            this(key, host, time, reason, cause, acknowledgedBy, mayChange, false);
+        }
+    }
 }

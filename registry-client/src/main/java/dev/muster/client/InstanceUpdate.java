@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class InstanceUpdate {
     private static final InstanceUpdate NONE = new InstanceUpdate(null, false, null, null, Set.of());
     private static final String RESERVED_PREFIX = "muster.";
+    private static final String CHECK = "muster.check";
+    private static final String CHECK_RESULT = "muster.check.result";
 
     private final @Nullable InstanceStatus status;
     private final boolean drain;
@@ -51,9 +53,9 @@ public final class InstanceUpdate {
     }
 
     /**
-     * Like {@code status(DRAINING)}, for an update that also has metadata and an {@linkplain Change.Update expected revision}. During
-     * {@linkplain MaintenanceAdmin maintenance}, the registry takes {@code DRAINING} in such an update for the status that the caller has
-     * read, and ignores it. With this method, the instance still drains after the maintenance. That combination needs feature level 5.
+     * Like {@code status(DRAINING)}, but always a drain by the caller. Needs feature level 5. Two updates differ without it: one with
+     * metadata and an {@linkplain Change.Update expected revision} is taken to write back the {@code DRAINING} that it has read, for example
+     * during {@linkplain MaintenanceAdmin maintenance}. One with an incarnation and no revision can count as that of the process.
      */
     public InstanceUpdate drain() {
         return new InstanceUpdate(InstanceStatus.DRAINING, true, weight, metadata, removed);
@@ -78,7 +80,8 @@ public final class InstanceUpdate {
 
     /**
      * Returns a copy that also removes the metadata entries with these keys, also those that begin with {@code muster.}. Keys that the
-     * instance does not have are ignored. The registry accepts up to 64 keys, from feature level 5 on.
+     * instance does not have are ignored. The result of a check is removed with {@code muster.check}. The registry accepts up to 64 keys,
+     * from feature level 5 on, and none that the same update sets.
      */
     public InstanceUpdate removeMetadata(String... keys) {
         Set<String> all = new TreeSet<>(removed);
@@ -126,6 +129,9 @@ public final class InstanceUpdate {
             entries.putAll(metadata);
         }
         entries.keySet().removeAll(removed);
+        if (removed.contains(CHECK)) {
+            entries.remove(CHECK_RESULT);
+        }
         return updated.metadata(entries);
     }
 

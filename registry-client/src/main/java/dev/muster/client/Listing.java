@@ -12,8 +12,20 @@ import java.time.Instant;
  * @param createRevision the revision of the registration
  * @param modifyRevision the revision of the last change
  * @param registeredAt when the registration was first accepted, according to the leader's clock
+ * @param inMaintenance whether {@linkplain MaintenanceAdmin maintenance} covers the instance, so that its status is {@code DRAINING}
  */
-public record Listing(long lease, long incarnation, long createRevision, long modifyRevision, Instant registeredAt) {
+public record Listing(
+        long lease,
+        long incarnation,
+        long createRevision,
+        long modifyRevision,
+        Instant registeredAt,
+        boolean inMaintenance) {
     /** The value for an instance that was not read from a registry. */
     public static final Listing NONE = new Listing(0, 0, 0, 0, Instant.EPOCH);
+
+    /** Creates the data of an instance that is not in maintenance. */
+    public Listing(long lease, long incarnation, long createRevision, long modifyRevision, Instant registeredAt) {
+        this(lease, incarnation, createRevision, modifyRevision, registeredAt, false);
+    }
 }

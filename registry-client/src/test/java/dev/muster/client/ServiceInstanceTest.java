@@ -90,4 +90,22 @@ class ServiceInstanceTest {
         assertThat(InstanceUpdate.none().weight(6).metadata(Map.of("c", "d")).applyTo(before))
                 .isEqualTo(before.weight(6).metadata(Map.of("c", "d")));
     }
+
+    @Test
+    void entriesOfMusterStayUnlessTheyAreRemoved() {
+        ServiceInstance before = plain.metadata(
+                Map.of("a", "1", "muster.check", "{}", "muster.check.result", "{}", "muster.owner", "me"));
+        InstanceUpdate replacing = InstanceUpdate.none().metadata(Map.of("b", "2"));
+
+        assertThat(replacing.applyTo(before).metadata())
+                .containsOnlyKeys("b", "muster.check", "muster.check.result", "muster.owner");
+        assertThat(replacing
+                        .removeMetadata("muster.check")
+                        .removeMetadata("b", "absent")
+                        .weight(5)
+                        .applyTo(before)
+                        .metadata())
+                .containsOnlyKeys("muster.owner");
+        assertThat(InstanceUpdate.none().removeMetadata("a")).isNotEqualTo(InstanceUpdate.none());
+    }
 }

@@ -57,6 +57,7 @@ import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.NettyEventLoop;
 import dev.muster.client.internal.loop.Worker;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.client.internal.registration.Claim;
 import dev.muster.client.internal.registration.GrpcRegistrations;
 import dev.muster.client.internal.session.ClientSession;
@@ -313,7 +314,7 @@ public final class GrpcClient implements MusterClient {
     @Override
     public CompletableFuture<WriteResult> writeAsync(Change change) {
         Objects.requireNonNull(change, "change");
-        return submitChange(MessageMapper.request(change, options.namespace()));
+        return submitChange(MessageMapper.request(change, options.namespace()), List.of(change));
     }
 
     @Override
@@ -324,11 +325,11 @@ public final class GrpcClient implements MusterClient {
     @Override
     public CompletableFuture<WriteResult> writeAllAsync(List<Change> changes) {
         Objects.requireNonNull(changes, "changes");
-        return submitChange(MessageMapper.request(changes, options.namespace()));
+        return submitChange(MessageMapper.request(changes, options.namespace()), changes);
     }
 
-    private CompletableFuture<WriteResult> submitChange(Request.Builder request) {
-        return Futures.forCaller(submitWrite(request), MessageMapper::writeResult);
+    private CompletableFuture<WriteResult> submitChange(Request.Builder request, List<Change> changes) {
+        return Futures.forCaller(UpgradeAdvice.add(submitWrite(request), changes), MessageMapper::writeResult);
     }
 
     private CompletableFuture<Result> submitWrite(Request.Builder request) {
@@ -358,8 +359,11 @@ public final class GrpcClient implements MusterClient {
                     response -> MessageMapper.changeResult(response.getHeader(), 0));
         } else {
             return Futures.forCaller(
-                    calls.write(
-                            RegistryGrpc.getUpdateMethod(), MessageMapper.update((Change.Update) change, namespace)),
+                    UpgradeAdvice.add(
+                            calls.write(
+                                    RegistryGrpc.getUpdateMethod(),
+                                    MessageMapper.update((Change.Update) change, namespace)),
+                            List.of(change)),
                     response -> MessageMapper.changeResult(response.getHeader(), 0));
         }
     }
@@ -374,7 +378,9 @@ public final class GrpcClient implements MusterClient {
         Objects.requireNonNull(changes, "changes");
         checkOpen();
         return Futures.forCaller(
-                calls.write(RegistryGrpc.getBatchMethod(), MessageMapper.batch(changes, options.namespace())),
+                UpgradeAdvice.add(
+                        calls.write(RegistryGrpc.getBatchMethod(), MessageMapper.batch(changes, options.namespace())),
+                        changes),
                 MessageMapper::batchResult);
     }
 

@@ -40,6 +40,7 @@ public final class PackedInstance {
                 .number(listing.modifyRevision())
                 .number(registered.getEpochSecond())
                 .number(registered.getNano())
+                .number(listing.inMaintenance() ? 1 : 0)
                 .packed();
     }
 
@@ -71,6 +72,7 @@ public final class PackedInstance {
                         in.number(),
                         in.number(),
                         in.number(),
-                        Instant.ofEpochSecond(in.number(), in.number())));
+                        Instant.ofEpochSecond(in.number(), in.number()),
+                        in.number() != 0));
     }
 }

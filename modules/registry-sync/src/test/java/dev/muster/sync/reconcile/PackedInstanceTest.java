@@ -24,7 +24,7 @@ final class PackedInstanceTest {
                 "",
                 Map.of("long", "x".repeat(20_000), "empty", ""),
                 InstanceStatus.DRAINING,
-                new Listing(-1, Long.MIN_VALUE, 127, Long.MAX_VALUE, Instant.ofEpochSecond(-5, 999_999_999)));
+                new Listing(-1, Long.MIN_VALUE, 127, Long.MAX_VALUE, Instant.ofEpochSecond(-5, 999_999_999), true));
 
         assertThat(new PackedInstance(instance).unpack()).isEqualTo(instance);
     }

@@ -36,7 +36,7 @@ public final class GrpcFleetAdmin implements FleetAdmin {
     private static final int PAGE_SIZE = 1_000;
     private static final int LOSSES_PER_WRITE = 128;
     private static final Comparator<Health> WORST_FIRST =
-            Comparator.comparing(Health::condition).thenComparingInt(health -> -health.lost() - health.held());
+            Comparator.comparingInt(GrpcFleetAdmin::rank).thenComparingInt(health -> -health.lost() - health.held());
 
     private record Page<T>(Header header, Coverage coverage, List<T> entries, String next) {}
 
@@ -179,7 +179,8 @@ public final class GrpcFleetAdmin implements FleetAdmin {
                 EventMapper.reason(loss.getReason()),
                 loss.getCause(),
                 loss.getAcknowledged() ? Optional.of(loss.getAcknowledgedBy()) : Optional.empty(),
-                loss.getMayChange());
+                loss.getMayChange(),
+                loss.getInMaintenance());
     }
 
     private static Health health(dev.muster.v1.Condition condition, InstanceCounts counts) {
@@ -187,8 +188,8 @@ public final class GrpcFleetAdmin implements FleetAdmin {
                 switch (condition) {
                     case CONDITION_DOWN -> Condition.DOWN;
                     case CONDITION_HEALTHY -> Condition.HEALTHY;
-                    case CONDITION_DEGRADED, CONDITION_MAINTENANCE, CONDITION_UNSPECIFIED, UNRECOGNIZED ->
-                        Condition.DEGRADED;
+                    case CONDITION_MAINTENANCE -> Condition.MAINTENANCE;
+                    case CONDITION_DEGRADED, CONDITION_UNSPECIFIED, UNRECOGNIZED -> Condition.DEGRADED;
                 },
                 counts.getInstances(),
                 counts.getServing(),
@@ -196,7 +197,17 @@ public final class GrpcFleetAdmin implements FleetAdmin {
                 counts.getLost(),
                 counts.getFailingChecks(),
                 counts.getIdleChecks(),
-                counts.getZeroWeight());
+                counts.getZeroWeight(),
+                counts.getInMaintenance());
+    }
+
+    private static int rank(Health health) {
+        return switch (health.condition()) {
+            case DOWN -> 0;
+            case DEGRADED -> 1;
+            case MAINTENANCE -> 2;
+            case HEALTHY -> 3;
+        };
     }
 
     private static Names names(List<NameCount> names, int total) {

@@ -6,10 +6,10 @@ import dev.muster.client.Maintenance;
 import dev.muster.client.MaintenanceAdmin;
 import dev.muster.client.MaintenanceScope;
 import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.v1.EndMaintenanceRequest;
 import dev.muster.v1.ListMaintenanceRequest;
 import dev.muster.v1.ListMaintenanceResponse;
@@ -106,7 +106,7 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
         try {
             return blocking.awaitRead(calls.read(method, request));
         } catch (MusterException e) {
-            throw withAdvice(e);
+            throw UpgradeAdvice.add(e, "maintenance");
         }
     }
 
@@ -114,22 +114,8 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
         try {
             return blocking.await(calls.write(method, request));
         } catch (MusterException e) {
-            throw withAdvice(e);
+            throw UpgradeAdvice.add(e, "maintenance");
         }
-    }
-
-    /** An older node only says that it lacks the method. */
-    private static MusterException withAdvice(MusterException failure) {
-        if (failure.reason() != Reason.UNSUPPORTED) {
-            return failure;
-        }
-        return new MusterException(
-                Reason.UNSUPPORTED,
-                failure.fate(),
-                "maintenance needs feature level 5, which is not active: when all nodes run release 0.5.0 or newer, use"
-                        + " 'muster upgrade finish'",
-                0,
-                failure);
     }
 
     private dev.muster.v1.MaintenanceScope message(MaintenanceScope scope) {

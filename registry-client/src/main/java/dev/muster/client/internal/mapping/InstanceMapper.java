@@ -38,8 +38,11 @@ public final class InstanceMapper {
     /** Converts an instance with the data that the registry added. */
     public static Instance listedInstance(ServiceInstance instance) {
         Listing listing = instance.listing();
-        return instance(instance, "").toBuilder()
-                .setLease(listing.lease())
+        Instance.Builder message = instance(instance, "").toBuilder();
+        if (listing.inMaintenance()) {
+            message.getOverridesBuilder().setMaintenance(true);
+        }
+        return message.setLease(listing.lease())
                 .setIncarnation(listing.incarnation())
                 .setCreateRevision(listing.createRevision())
                 .setModifyRevision(listing.modifyRevision())
@@ -83,7 +86,8 @@ public final class InstanceMapper {
                 instance.getIncarnation(),
                 instance.getCreateRevision(),
                 instance.getModifyRevision(),
-                Instant.ofEpochMilli(instance.getRegisteredAtMillis()));
+                Instant.ofEpochMilli(instance.getRegisteredAtMillis()),
+                instance.getOverrides().getMaintenance());
     }
 
     static Status status(InstanceStatus status) {

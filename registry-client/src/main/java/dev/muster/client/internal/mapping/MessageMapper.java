@@ -103,8 +103,8 @@ public final class MessageMapper {
         update.metadata()
                 .ifPresent(all -> request.setMetadata(Metadata.newBuilder().putAllEntries(all)));
         request.addAllRemoveMetadata(update.removedMetadata());
-        // Clusters below feature level 5 refuse the field, so only the one request that is ambiguous without it has it.
-        if (update.isDrain() && request.hasMetadata() && change.expectedModifyRevision() != 0) {
+        // Clusters below feature level 5 refuse the field, whatever its value.
+        if (update.isDrain()) {
             request.setDrain(true);
         }
         return request.build();

@@ -18,6 +18,7 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.Listeners;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.client.internal.registration.DesiredInstance.Content;
 import dev.muster.client.internal.registration.DesiredInstance.PendingUpdate;
 import dev.muster.client.internal.session.ClientSession;
@@ -29,6 +30,7 @@ import dev.muster.v1.ReplacedInstance;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -376,7 +378,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
     private void sendUpdate(PendingUpdate pending) {
         int thisAttempt = attempt;
         Change.Update update = new Change.Update(key, pending.update(), claim.incarnation(), 0);
-        Futures.whenDone(write(update), (result, failure) -> {
+        Futures.whenDone(UpgradeAdvice.add(write(update), List.of(update)), (result, failure) -> {
             if (thisAttempt == attempt && !state.isFinal()) {
                 updateAnswered(pending, failure);
             }

@@ -5,6 +5,7 @@ import static dev.muster.client.internal.Outcomes.done;
 import static dev.muster.client.internal.Outcomes.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.client.Change;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterException;
@@ -86,6 +87,40 @@ final class RegistrationUpdateTest extends RegistrationFixture {
         assertThat(request.getRegister().getInstance().getWeight()).isEqualTo(7);
         muster.startWrite("probe");
         assertThat(next.request().hasDeregister()).isTrue();
+    }
+
+    @Test
+    void nextRegistrationHasTheEntriesOfMusterThatWereNotRemoved() {
+        Registration me = registered(5);
+        CompletableFuture<Void> set =
+                me.updateAsync(InstanceUpdate.none().metadata(Map.of("muster.a", "1", "muster.b", "2", "c", "3")));
+        current().accept(current().request(), 6);
+        done(set);
+        CompletableFuture<Void> removed =
+                me.updateAsync(InstanceUpdate.none().metadata(Map.of("d", "4")).removeMetadata("muster.b"));
+        Request update = current().request();
+        current().accept(update, 7);
+        done(removed);
+
+        FakeSession next = loseSession();
+        next.answerHello(12);
+        assertThat(update.getUpdate().getRemoveMetadataList()).containsExactly("muster.b");
+        assertThat(update.getUpdate().hasDrain()).isFalse();
+        assertThat(next.request().getRegister().getInstance().getMetadataMap()).containsOnlyKeys("muster.a", "d");
+    }
+
+    @Test
+    void removalAtAnOlderNodeNeedsAnUpgrade() {
+        InstanceUpdate removal = InstanceUpdate.none().removeMetadata("a");
+        Registration me = registered(5);
+        CompletableFuture<Void> own = me.updateAsync(removal);
+        current().refuse(current().request(), Reason.REASON_UNSUPPORTED);
+        CompletableFuture<?> written =
+                muster.client.writeAsync(Change.update(me.instance().key(), removal));
+        current().refuse(current().request(), Reason.REASON_UNSUPPORTED);
+
+        assertThat(failure(own).detail()).endsWith("'muster upgrade finish'");
+        assertThat(failure(written).detail()).endsWith("'muster upgrade finish'");
     }
 
     @Test

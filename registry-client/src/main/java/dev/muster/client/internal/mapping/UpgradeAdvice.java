@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.mapping;
+
+import dev.muster.client.Change;
+import dev.muster.client.InstanceUpdate;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.loop.Futures;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Says what to do about a request that needs feature level 5. An older node only names the method or field that it lacks. Stateless. */
+public final class UpgradeAdvice {
+    private UpgradeAdvice() {}
+
+    /** Returns the failure of a call of this feature, with advice if the cluster does not support it. */
+    public static MusterException add(MusterException failure, String feature) {
+        if (failure.reason() != Reason.UNSUPPORTED) {
+            return failure;
+        }
+        return new MusterException(
+                Reason.UNSUPPORTED,
+                failure.fate(),
+                feature + " needs feature level 5, which is not active: when all nodes run release 0.5.0 or newer, use"
+                        + " 'muster upgrade finish'",
+                0,
+                failure);
+    }
+
+    /** Returns the answer to these changes, with advice in its failure if one of them needs the level. */
+    public static <T> CompletableFuture<T> add(CompletableFuture<T> answer, List<Change> changes) {
+        for (Change change : changes) {
+            if (change instanceof Change.Update given && needsLevel(given.update())) {
+                String feature = given.update().removedMetadata().isEmpty()
+                        ? "InstanceUpdate#drain"
+                        : "removing a metadata entry";
+                return answer.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Futures.unwrap(failure) instanceof MusterException refusal ? add(refusal, feature) : failure));
+            }
+        }
+        return answer;
+    }
+
+    private static boolean needsLevel(InstanceUpdate update) {
+        return update.isDrain() || !update.removedMetadata().isEmpty();
+    }
+}
