@@ -73,8 +73,8 @@ final class LossesTest {
         assertThat(run(cluster, "services ls").err()).startsWith("1099 instances were lost");
         assertThat(run(cluster, "services ls --health -w simple").out())
                 .hasLineCount(SERVICES - 1)
-                .startsWith("default\ts-3\tdown\t0\t0\t0\t1\t0\t0\t\t\t\n")
-                .endsWith("default\ts-1\tdegraded\t1\t1\t0\t1\t0\t0\t1.4\t\t\n");
+                .startsWith("default\ts-3\tdown\t0\t0\t0\t1\t0\t0\t\t\t\t\n")
+                .endsWith("default\ts-1\tdegraded\t1\t1\t0\t1\t0\t0\t1.4\t\t\t\n");
         assertThat(run(cluster, "hosts ls").out()).isEqualTo("""
                 HOST      CONDITION  INSTANCES  SERVING  HELD  LOST  FAILING  UNCHECKED  SERVICES  SERVICES DOWN  ZONES
                 10.0.9.1  down               0        0     0  1099        0          0      1099           1098  -

@@ -26,6 +26,7 @@ import dev.muster.cli.mirror.MirrorCommand;
 import dev.muster.cli.services.ExplainCommand;
 import dev.muster.cli.services.HostsCommand;
 import dev.muster.cli.services.LossesCommand;
+import dev.muster.cli.services.MaintenanceCommand;
 import dev.muster.cli.services.ServicesCommand;
 import dev.muster.cli.setup.InternalCommands;
 import dev.muster.cli.standby.StandbyCommand;
@@ -62,6 +63,7 @@ final class Commands {
         define(CommandTopic.SERVICES, "explain", () -> new ExplainCommand(context));
         define(CommandTopic.SERVICES, "hosts", () -> new HostsCommand(context));
         define(CommandTopic.SERVICES, "losses", () -> new LossesCommand(context));
+        define(CommandTopic.SERVICES, "maintenance", () -> new MaintenanceCommand(context));
         define(CommandTopic.SERVICES, "events", () -> new EventsCommand(context));
         define(CommandTopic.SERVICES, "apply", () -> new ApplyCommand(context));
         define(CommandTopic.SERVICES, "export", () -> new ExportCommand(context));

@@ -15,6 +15,7 @@ import dev.muster.client.Keyspaces;
 import dev.muster.client.LockAdmin;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
+import dev.muster.client.MaintenanceAdmin;
 import dev.muster.client.Moment;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
@@ -82,6 +83,13 @@ public final class FakeMuster implements MusterClient {
     @Override
     public FleetAdmin fleet() {
         throw refused(MusterException.Reason.UNSUPPORTED, "method not found");
+    }
+
+    /** Behaves like a node of release 0.4.0, unless there is a {@link #refusal}. */
+    @Override
+    public MaintenanceAdmin maintenance() {
+        RuntimeException current = refusal;
+        throw current == null ? refused(MusterException.Reason.UNSUPPORTED, "method not found") : current;
     }
 
     @Override
@@ -169,6 +177,9 @@ public final class FakeMuster implements MusterClient {
     @Override
     public WriteResult writeDirect(Change change) {
         ask(change);
+        if (change instanceof Change.Update update && update.update().isDrain()) {
+            throw refused(MusterException.Reason.UNSUPPORTED, "release 0.4.0 does not know this field");
+        }
         return new WriteResult(FakeCluster.POSITION, List.of(change instanceof Change.Register ? 17L : 0L));
     }
 

@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -31,6 +32,9 @@ public final class Shell {
     /** How far the clock of the commands is ahead. */
     public final AtomicLong skippedNanos = new AtomicLong();
 
+    /** The answer to each question. Empty for a shell without a terminal. */
+    public Optional<String> typed = Optional.empty();
+
     public final StringWriter data = new StringWriter();
     public final StringWriter talk = new StringWriter();
 
@@ -44,7 +48,10 @@ public final class Shell {
     public Run run(String... arguments) {
         data.getBuffer().setLength(0);
         talk.getBuffer().setLength(0);
-        Console console = new Console(new PrintWriter(data), new PrintWriter(talk));
+        Console console = new Console(new PrintWriter(data), new PrintWriter(talk), question -> {
+            typed.ifPresent(answer -> talk.append(question).append(answer).append('\n'));
+            return typed;
+        });
         int exitCode = run(console, arguments);
         return new Run(exitCode, data.toString(), talk.toString());
     }

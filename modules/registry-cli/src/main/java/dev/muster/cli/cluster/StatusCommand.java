@@ -7,9 +7,12 @@ import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.mirror.RegisteredSites;
 import dev.muster.cli.output.BackupReports;
+import dev.muster.cli.output.MaintenanceView;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.SitesView;
 import dev.muster.cli.output.StatusView;
+import dev.muster.cli.services.RunningMaintenance;
+import dev.muster.client.MaintenanceAdmin;
 import dev.muster.client.MusterClient;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
@@ -45,17 +48,22 @@ public final class StatusCommand implements Callable<Integer> {
         List<String> problems = ClusterHealth.problems(cluster);
         BackupReports backups = RegisteredBackups.reports(client, nodes, Instant.now());
         SitesView sites = RegisteredSites.read(client, nodes, Instant.now());
+        List<MaintenanceAdmin.Entry> maintenance =
+                ClusterAvailability.isUnreachable(nodes) ? List.of() : RunningMaintenance.read(client, "");
         Output output = context.output();
         output.list(
                 StatusView.COLUMNS,
                 cluster.nodes(),
-                () -> StatusView.document(cluster.nodes(), problems, backups, sites, cluster.failuresTolerated()));
+                () -> MaintenanceView.addTo(
+                        StatusView.document(cluster.nodes(), problems, backups, sites, cluster.failuresTolerated()),
+                        maintenance));
         ClusterAvailability.requireReachable(context.settings(), nodes);
         backups.known().forEach(backup -> output.talk(backup.sentence()));
         if (!backups.failure().isEmpty()) {
             output.talk(backups.failureSentence());
         }
         sites.sentences().forEach(output::talk);
+        MaintenanceView.mention(output, maintenance);
         ClusterHealth.outsiders(cluster).ifPresent(output::talk);
         UpgradeHint.hint(cluster.withoutOutsiders().answers()).ifPresent(output::talk);
         ClusterHealth.warnings(cluster).forEach(warning -> output.talk("warning: " + warning));

@@ -57,6 +57,7 @@ final class CheckFindings {
                 .flatMap(query -> client.lookup(query).instances().stream())
                 .filter(instance ->
                         instance.listing().lease() == 0 && instance.metadata().containsKey(Check.METADATA_KEY))
+                .filter(instance -> !instance.listing().inMaintenance())
                 .flatMap(instance ->
                         CheckResult.in(instance.metadata()).map(result -> finding(instance, result)).stream())
                 .sorted(Comparator.comparing(Finding::severity))

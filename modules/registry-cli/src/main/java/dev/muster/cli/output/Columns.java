@@ -33,6 +33,11 @@ public final class Columns<T> {
         return with(new Column<>(header, false, false, value, value));
     }
 
+    /** Adds a left-aligned column whose value for scripts differs. */
+    Columns<T> text(String header, Function<? super T, String> human, Function<? super T, String> raw) {
+        return with(new Column<>(header, false, false, human, raw));
+    }
+
     /**
      * Adds a column that tables show only if at least one row has a value. The output for scripts always contains it.
      */

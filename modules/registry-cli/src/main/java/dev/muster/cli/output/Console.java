@@ -4,6 +4,8 @@ package dev.muster.cli.output;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The two output streams of a command: data on standard output, messages on standard error. Flushes each write and
@@ -12,9 +14,16 @@ import java.io.UncheckedIOException;
 public final class Console {
     private final PrintWriter data;
     private final PrintWriter talk;
+    private final Function<String, Optional<String>> terminal;
 
-    /** Creates a console with these writers. */
+    /** Creates a console with these writers, and without a terminal. */
     public Console(PrintWriter data, PrintWriter talk) {
+        this(data, talk, question -> Optional.empty());
+    }
+
+    /** Creates a console whose terminal returns the answer to a question, if a person is there. */
+    public Console(PrintWriter data, PrintWriter talk, Function<String, Optional<String>> terminal) {
+        this.terminal = terminal;
         this.data = data;
         this.talk = talk;
     }
@@ -57,6 +66,11 @@ public final class Console {
         synchronized (talk) {
             talk.append(TerminalText.line(line)).append('\n').flush();
         }
+    }
+
+    /** Asks at the terminal, and returns whether the answer is yes. Returns false at once if there is no terminal. */
+    public boolean confirms(String question) {
+        return terminal.apply(question + " [y/N] ").orElse("").strip().matches("(?i)y|yes");
     }
 
     /** Writes the stack trace of an exception to standard error. */

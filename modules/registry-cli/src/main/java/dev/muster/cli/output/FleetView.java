@@ -20,13 +20,15 @@ public final class FleetView {
                     Service::health)
             .text("VERSIONS", service -> names(service.versions()))
             .text("ZONES", service -> names(service.zones()))
-            .optionalText("WEIGHT 0", service -> zeroWeight(service.health()));
+            .optionalText("WEIGHT 0", service -> unlessZero(service.health().zeroWeight()))
+            .optionalText("MAINTENANCE", service -> unlessZero(service.health().inMaintenance()));
 
     private static final Columns<Host> HOSTS = withHealth(Columns.<Host>none().text("HOST", Host::host), Host::health)
             .number("SERVICES", host -> Integer.toString(host.services()))
             .number("SERVICES DOWN", host -> Integer.toString(host.servicesDown()))
             .text("ZONES", host -> names(host.zones()))
-            .optionalText("WEIGHT 0", host -> zeroWeight(host.health()));
+            .optionalText("WEIGHT 0", host -> unlessZero(host.health().zeroWeight()))
+            .optionalText("MAINTENANCE", host -> unlessZero(host.health().inMaintenance()));
 
     private static final Columns<Loss> LOSSES = Columns.<Loss>none()
             .time("TIME", Loss::time)
@@ -35,7 +37,8 @@ public final class FleetView {
             .text("HOST", Loss::host)
             .text("REASON", loss -> word(loss.reason()))
             .text("CAUSE", Loss::cause)
-            .optionalText("ACKNOWLEDGED BY", loss -> loss.acknowledgedBy().orElse(""));
+            .optionalText("ACKNOWLEDGED BY", loss -> loss.acknowledgedBy().orElse(""))
+            .optionalText("MAINTENANCE", loss -> loss.inMaintenance() ? "yes" : "");
 
     private FleetView() {}
 
@@ -130,7 +133,8 @@ public final class FleetView {
                 .text("reason", word(loss.reason()))
                 .text("cause", loss.cause())
                 .flag("acknowledged", loss.acknowledgedBy().isPresent())
-                .text("acknowledgedBy", loss.acknowledgedBy().orElse(""));
+                .text("acknowledgedBy", loss.acknowledgedBy().orElse(""))
+                .flag("inMaintenance", loss.inMaintenance());
     }
 
     private static JsonFields put(JsonFields fields, Health health) {
@@ -141,11 +145,12 @@ public final class FleetView {
                 .number("lost", health.lost())
                 .number("failingChecks", health.failingChecks())
                 .number("idleChecks", health.idleChecks())
-                .number("zeroWeight", health.zeroWeight());
+                .number("zeroWeight", health.zeroWeight())
+                .number("inMaintenance", health.inMaintenance());
     }
 
-    private static String zeroWeight(Health health) {
-        return health.zeroWeight() == 0 ? "" : Integer.toString(health.zeroWeight());
+    private static String unlessZero(int count) {
+        return count == 0 ? "" : Integer.toString(count);
     }
 
     private static String names(Names names) {

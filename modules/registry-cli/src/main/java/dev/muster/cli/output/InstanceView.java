@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
 public final class InstanceView {
     public static final Columns<ServiceInstance> COLUMNS = Columns.<ServiceInstance>none()
             .text("ID", ServiceInstance::id)
-            .text("STATUS", InstanceView::status)
+            .text(
+                    "STATUS",
+                    instance -> status(instance) + (instance.listing().inMaintenance() ? " (maintenance)" : ""),
+                    InstanceView::status)
             .text("ENDPOINTS", InstanceView::endpoints)
             .text("ZONE", ServiceInstance::zone)
             .number("WEIGHT", instance -> Integer.toString(instance.weight()))
@@ -45,7 +48,7 @@ public final class InstanceView {
     }
 
     public static JsonObject json(ServiceInstance instance) {
-        return key(instance.key())
+        JsonFields fields = key(instance.key())
                 .text("status", status(instance))
                 .array(
                         "endpoints",
@@ -58,8 +61,8 @@ public final class InstanceView {
                 .number("incarnation", instance.listing().incarnation())
                 .number("createRevision", instance.listing().createRevision())
                 .number("modifyRevision", instance.listing().modifyRevision())
-                .time("registeredAt", instance.listing().registeredAt())
-                .toObject();
+                .time("registeredAt", instance.listing().registeredAt());
+        return (instance.listing().inMaintenance() ? fields.flag("inMaintenance", true) : fields).toObject();
     }
 
     /** Returns the fields that identify an instance. */

@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 final class FleetReports {
     static final String COLUMNS_HELP =
             "The condition is 'down' if no instance serves with a weight above 0, and 'degraded' if something else is wrong. "
+                    + "Instances in maintenance are not judged; if there are no others, the condition is 'maintenance'. "
                     + "LOST counts what 'muster losses ls' shows, FAILING the checks that fail, and UNCHECKED those that do not run.";
 
     private FleetReports() {}

@@ -5,7 +5,6 @@ import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.FleetView;
 import dev.muster.client.Consistency;
-import dev.muster.client.FleetAdmin.Condition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,7 +25,8 @@ public final class HostsCommand {
                 FleetReports.COLUMNS_HELP
             })
     int ls(
-            @Option(names = "--troubled", description = "Leaves out healthy hosts.") boolean troubled,
+            @Option(names = "--troubled", description = "Leaves out hosts that are healthy or in maintenance.")
+                    boolean troubled,
             @Option(
                             names = "--consistency",
                             paramLabel = "LEVEL",
@@ -38,7 +38,7 @@ public final class HostsCommand {
                 FleetReports.read(
                         context,
                         fleet -> fleet.hosts(context.settings().namespace(), consistency),
-                        host -> !troubled || host.health().condition() != Condition.HEALTHY));
+                        host -> !troubled || host.health().condition().isTrouble()));
         return ExitCode.OK.number();
     }
 }

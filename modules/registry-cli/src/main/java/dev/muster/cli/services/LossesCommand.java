@@ -36,7 +36,8 @@ public final class LossesCommand {
     int ls(
             @Parameters(paramLabel = "SERVICE[/ID]", arity = "0..1", description = TARGET_HELP) @Nullable Target target,
             @Option(names = "--host", paramLabel = "HOST", defaultValue = "", description = HOST_HELP) String host,
-            @Option(names = "--all", description = "Includes losses that are acknowledged.") boolean all) {
+            @Option(names = "--all", description = "Includes losses that are acknowledged, or in maintenance.")
+                    boolean all) {
         FleetView.losses(context.output(), find(target, host, all));
         return ExitCode.OK.number();
     }

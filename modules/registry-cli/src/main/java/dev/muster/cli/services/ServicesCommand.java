@@ -8,12 +8,12 @@ import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.MomentArgument;
 import dev.muster.cli.output.FleetView;
 import dev.muster.cli.output.InstanceView;
+import dev.muster.cli.output.MaintenanceView;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.ServiceListView;
 import dev.muster.cli.output.WriteView;
 import dev.muster.client.Change;
 import dev.muster.client.Consistency;
-import dev.muster.client.FleetAdmin;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
@@ -69,7 +69,9 @@ public final class ServicesCommand {
                                     "Shows the worst services first, also those that have lost all instances, with versions and zones. "
                                             + FleetReports.COLUMNS_HELP)
                     boolean health,
-            @Option(names = "--troubled", description = "As --health, without the healthy services.")
+            @Option(
+                            names = "--troubled",
+                            description = "As --health, without services that are healthy or in maintenance.")
                     boolean troubled) {
         if (health || troubled) {
             if (at != null) {
@@ -81,7 +83,7 @@ public final class ServicesCommand {
                     FleetReports.read(
                             context,
                             fleet -> fleet.services(context.settings().namespace(), consistency),
-                            service -> !troubled || service.health().condition() != FleetAdmin.Condition.HEALTHY));
+                            service -> !troubled || service.health().condition().isTrouble()));
             return ExitCode.OK.number();
         }
         return context.withClient(client -> {
@@ -97,6 +99,10 @@ public final class ServicesCommand {
                     }
                     if (at == null && output.isTable()) {
                         FleetReports.mentionLosses(context, client, consistency);
+                        MaintenanceView.mention(
+                                output,
+                                RunningMaintenance.read(
+                                        client, context.settings().namespace()));
                     }
                     return ExitCode.OK;
                 })
@@ -191,7 +197,9 @@ public final class ServicesCommand {
     @Command(
             name = "update",
             header = "Changes the status, the weight or the metadata of an instance.",
-            description = "Values that are not given stay unchanged.")
+            description =
+                    "Values that are not given stay unchanged. From feature level 5 on, a drain, a weight and metadata stay when "
+                            + "the same process registers again; another --status ends the drain.")
     int update(
             @Parameters(paramLabel = "SERVICE/ID", description = "The service and the id of the instance.")
                     InstanceKey key,
@@ -287,7 +295,7 @@ public final class ServicesCommand {
     private int write(Change change, String done) {
         return context.withClient(client -> {
                     WriteResult result = change instanceof Change.Update update
-                            ? MetadataUpdate.write(client, update, context.console()::talk)
+                            ? OperatorUpdate.write(client, update, context.console()::talk)
                             : client.writeDirect(change);
                     Position position = result.position();
                     InstanceKey full = full(change.key());
@@ -296,6 +304,10 @@ public final class ServicesCommand {
                                     done + " " + full + ": revision " + revision(position),
                                     List.of(revision(position)),
                                     () -> WriteView.written(full, position));
+                    if (change instanceof Change.Update update) {
+                        OperatorUpdate.note(client, update)
+                                .ifPresent(note -> context.output().talk("note: " + note));
+                    }
                     return ExitCode.OK;
                 })
                 .number();

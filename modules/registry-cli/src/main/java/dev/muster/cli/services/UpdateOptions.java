@@ -27,6 +27,13 @@ final class UpdateOptions {
     @Option(names = "--clear-metadata", description = "Removes all metadata entries except muster.*.")
     private boolean clearMetadata;
 
+    @Option(
+            names = "--remove-metadata",
+            paramLabel = "KEY",
+            description =
+                    "Removes this entry, also one of muster.*: muster.check removes the check. Can be repeated. Needs feature level 5.")
+    private String[] removed = {};
+
     /**
      * Returns the update.
      *
@@ -38,7 +45,7 @@ final class UpdateOptions {
                     ExitCode.INVALID,
                     "--clear-metadata with --metadata (expected: one of them; --metadata replaces all)");
         }
-        InstanceUpdate update = InstanceUpdate.none();
+        InstanceUpdate update = InstanceUpdate.none().removeMetadata(removed);
         update = status == null ? update : update.status(status);
         update = weight == null ? update : update.weight(weight);
         update = metadata == null ? update : update.metadata(metadata);
@@ -46,7 +53,7 @@ final class UpdateOptions {
         if (update.equals(InstanceUpdate.none())) {
             throw new CliException(
                     ExitCode.INVALID,
-                    "nothing to change (expected: --status, --weight, --metadata or --clear-metadata)");
+                    "nothing to change (expected: --status, --weight, --metadata, --remove-metadata or --clear-metadata)");
         }
         return update;
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * {@code muster services} and {@code muster explain}: registrations, lookups and watches.
+ * {@code muster services}, {@code explain}, {@code hosts}, {@code losses} and {@code maintenance}: instances and their state.
  */
 @NullMarked
 package dev.muster.cli.services;

@@ -185,7 +185,8 @@ final class ServicesWriteTest {
         Run nothing = shell.run("services", "update", "orders/orders-1");
         assertThat(nothing.exitCode()).isEqualTo(3);
         assertThat(nothing.talk())
-                .isEqualTo("nothing to change (expected: --status, --weight, --metadata or --clear-metadata)\n");
+                .isEqualTo(
+                        "nothing to change (expected: --status, --weight, --metadata, --remove-metadata or --clear-metadata)\n");
         assertThat(shell.run("services", "update", "o/1", "--metadata", "a=b", "--clear-metadata")
                         .exitCode())
                 .isEqualTo(3);

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.output;
+
+import com.google.gson.JsonObject;
+import dev.muster.client.Maintenance;
+import dev.muster.client.MaintenanceAdmin.Entry;
+import dev.muster.client.MaintenanceScope;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/** Writes maintenance. Stateless. */
+public final class MaintenanceView {
+    private static final int MAX_MENTIONED = 5;
+    private static final Columns<Entry> COLUMNS = Columns.<Entry>none()
+            .text("SCOPE", entry -> entry.maintenance().scope().toString())
+            .number("INSTANCES", entry -> Integer.toString(entry.instances()))
+            .time("START", entry -> entry.maintenance().start())
+            .text(
+                    "END",
+                    entry -> entry.maintenance().end().map(Columns::seconds).orElse(""),
+                    entry -> end(entry.maintenance()))
+            .text("ACTOR", entry -> entry.maintenance().actor())
+            .text("REASON", entry -> entry.maintenance().reason());
+
+    private MaintenanceView() {}
+
+    public static void list(Output output, List<Entry> entries) {
+        output.list(COLUMNS, entries, () -> document(entries));
+        if (entries.isEmpty()) {
+            output.talk("nothing is in maintenance");
+        }
+    }
+
+    public static void started(Output output, Maintenance started, int instances) {
+        output.result(
+                started.scope() + " is in maintenance until "
+                        + started.end().map(Columns::seconds).orElse("it is ended") + ", with " + instances(instances),
+                List.of(Integer.toString(instances), end(started)),
+                () -> json(new Entry(started, instances, true)));
+    }
+
+    /** Writes the end, and the number of instances that other maintenance covers, if it is known. */
+    public static void ended(Output output, MaintenanceScope scope, OptionalLong covered) {
+        JsonFields fields = fields(scope);
+        covered.ifPresent(count -> fields.number("stillCovered", count));
+        output.result(
+                "ended the maintenance of " + scope,
+                List.of(covered.isPresent() ? Long.toString(covered.getAsLong()) : ""),
+                fields::toObject);
+        if (covered.orElse(0) > 0) {
+            output.talk("note: other maintenance still covers " + instances(covered.getAsLong())
+                    + "; see 'muster maintenance ls'");
+        }
+    }
+
+    /** Names running maintenance in one line on standard error. */
+    public static void mention(Output output, List<Entry> entries) {
+        if (!entries.isEmpty()) {
+            String named = entries.stream()
+                    .limit(MAX_MENTIONED)
+                    .map(entry -> entry.maintenance().scope().toString())
+                    .collect(Collectors.joining(", "));
+            output.talk("in maintenance: " + andMore(named, entries.size() - MAX_MENTIONED)
+                    + "; see 'muster maintenance ls'");
+        }
+    }
+
+    public static String andMore(String named, int more) {
+        return more > 0 ? named + " and " + more + " more" : named;
+    }
+
+    /** Adds running maintenance, if there is any, to the document of another command. */
+    public static JsonObject addTo(JsonObject document, List<Entry> entries) {
+        if (!entries.isEmpty()) {
+            document.asMap().putAll(document(entries).asMap());
+        }
+        return document;
+    }
+
+    private static JsonObject document(List<Entry> entries) {
+        return new JsonFields()
+                .array(
+                        "maintenance",
+                        entries.stream().map(MaintenanceView::json).toList())
+                .toObject();
+    }
+
+    private static JsonObject json(Entry entry) {
+        Maintenance maintenance = entry.maintenance();
+        JsonFields fields = fields(maintenance.scope())
+                .number("instances", entry.instances())
+                .text("reason", maintenance.reason())
+                .text("actor", maintenance.actor())
+                .time("start", maintenance.start());
+        maintenance.end().ifPresent(end -> fields.time("end", end));
+        return fields.toObject();
+    }
+
+    private static JsonFields fields(MaintenanceScope scope) {
+        return new JsonFields()
+                .text("host", scope.host())
+                .text("namespace", scope.namespace())
+                .text("service", scope.service())
+                .text("id", scope.id());
+    }
+
+    private static String end(Maintenance maintenance) {
+        return maintenance.end().map(Instant::toString).orElse("");
+    }
+
+    private static String instances(long count) {
+        return count + (count == 1 ? " instance" : " instances");
+    }
+}

@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.services;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.muster.cli.Shell;
+import dev.muster.cli.Shell.Run;
+import dev.muster.cli.TestRegistry;
+import dev.muster.client.Change;
+import dev.muster.client.Maintenance;
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.ServiceInstance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The host alpha has one of two instances of orders. The only instance of pay is at an IPv6 address. */
+final class MaintenanceCommandTest {
+    @RegisterExtension
+    private final TestRegistry registry = TestRegistry.own();
+
+    private final Shell shell = registry.shell();
+
+    @BeforeEach
+    void register() {
+        registry.client.writeAllDirect(List.of(
+                Change.register(ServiceInstance.of("orders", "o1").endpoint("http", "alpha", 80)),
+                Change.register(ServiceInstance.of("orders", "o2").endpoint("http", "beta", 80)),
+                Change.register(ServiceInstance.of("pay", "p1").endpoint("http", "2001:db8::1", 80))));
+    }
+
+    @Test
+    void hostIsOutOfServiceFromStartToEnd() {
+        assertThat(run("maintenance start --host alpha"))
+                .isEqualTo(new Run(0, "host alpha is in maintenance until it is ended, with 1 instance\n", ""));
+        assertThat(serving("orders")).containsExactly("o2");
+
+        assertThat(run("maintenance end --host alpha"))
+                .isEqualTo(new Run(0, "ended the maintenance of host alpha\n", ""));
+        assertThat(serving("orders")).containsExactly("o1", "o2");
+        assertThat(run("maintenance ls")).isEqualTo(new Run(0, "", "nothing is in maintenance\n"));
+    }
+
+    @Test
+    void maintenanceIsShownInEachFormat() {
+        String start = "maintenance start --instance orders/o1 --reason kernel --for 1h";
+        JsonObject started = json(start);
+        Maintenance running = registry.client.maintenance().list().get(0).maintenance();
+        assertThat(running.end()).contains(running.start().plus(Duration.ofHours(1)));
+        assertThat(started).isEqualTo(JsonParser.parseString("""
+                {"host": "", "namespace": "default", "service": "orders", "id": "o1", "instances": 1, "reason": "kernel",
+                 "actor": "%s", "start": "%s", "end": "%s"}
+                """.formatted(
+                        running.actor(), running.start(), running.end().orElseThrow())));
+        assertThat(json("maintenance ls").getAsJsonArray("maintenance")).containsExactly(started);
+        assertThat(run("maintenance ls -w simple").data())
+                .isEqualTo("instance default/orders/o1\t1\t%s\t%s\t%s\tkernel\n"
+                        .formatted(running.start(), running.end().orElseThrow(), running.actor()));
+        assertThat(run("maintenance ls").data())
+                .matches("SCOPE +INSTANCES +START +END +ACTOR +REASON\ninstance default/orders/o1 .* kernel\n");
+        assertThat(run(start + " -w simple").data()).matches("1\t\\S+Z\n");
+        assertThat(json("maintenance end --instance orders/o1")
+                        .get("stillCovered")
+                        .getAsInt())
+                .isZero();
+    }
+
+    @Test
+    void lastInstanceOfAServiceNeedsAConfirmation() {
+        String start = "maintenance start --host 2001:db8::1";
+        String warning = "warning: this leaves no instance of default/pay\n";
+        assertThat(run(start)).isEqualTo(new Run(4, "", warning + "nothing was changed: confirm it with --yes\n"));
+        shell.typed = Optional.of("");
+        assertThat(run(start).exitCode()).isEqualTo(4);
+        assertThat(serving("pay")).containsExactly("p1");
+
+        shell.typed = Optional.of("Y");
+        assertThat(run(start).talk()).isEqualTo(warning + "Start the maintenance? [y/N] Y\n");
+        assertThat(serving("pay")).isEmpty();
+        assertThat(run("maintenance start --service orders --yes").talk()).doesNotContain("[y/N]");
+        assertThat(serving("orders")).isEmpty();
+    }
+
+    @Test
+    void scopeWithoutInstancesGetsAWarning() {
+        Run run = run("maintenance start --host alpah");
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.talk()).startsWith("warning: it covers no instance").contains("'muster hosts ls'");
+        assertThat(run("maintenance start --service order").talk()).contains("'muster services ls'");
+    }
+
+    @Test
+    void endSaysWhatOtherMaintenanceStillCovers() {
+        String note = "note: other maintenance still covers 1 instance; see 'muster maintenance ls'\n";
+        for (String scope : List.of("--host alpha", "--service orders", "--host 2001:db8::1", "--instance pay/p1")) {
+            run("maintenance start --yes " + scope);
+        }
+
+        assertThat(run("maintenance end --service orders").talk()).isEqualTo(note);
+        assertThat(run("maintenance end --host ALPHA").talk()).isEmpty();
+    }
+
+    @Test
+    void endOfAnotherScopePointsToTheList() {
+        run("maintenance start --host alpha");
+        Run run = run("maintenance end --instance orders/o1");
+        assertThat(run.exitCode()).isEqualTo(4);
+        assertThat(run.talk()).contains("'muster maintenance ls'");
+    }
+
+    @Test
+    void invalidArgumentsStartNothing() {
+        for (String options : List.of(
+                "",
+                " --host alpha --service orders",
+                " --host=",
+                " --service=",
+                " --instance orders",
+                " --host alpha --for 0s",
+                " --host alpha --for 367d",
+                " --service x --namespace locks")) {
+            assertThat(run("maintenance start" + options).exitCode())
+                    .as(options)
+                    .isEqualTo(3);
+        }
+        assertThat(registry.client.maintenance().list()).isEmpty();
+    }
+
+    @Test
+    void callerThatMayNotReadStartsAndEndsWithWarnings() {
+        run("access set-role blind register,operate:*/*");
+        run("access grant script blind");
+        shell.environment.put("MUSTER_TOKEN", run("access token script").data().strip());
+        assertThat(run("access restrict").exitCode()).isZero();
+
+        assertThat(run("maintenance start --service pay").talk()).contains("it is not known whether", "--yes");
+        assertThat(run("maintenance start --service pay --yes").exitCode()).isZero();
+        assertThat(run("maintenance end --service pay").exitCode()).isZero();
+    }
+
+    @Test
+    void lostAnswerIsNeitherFailureNorSuccess() {
+        Shell failing = new Shell();
+        failing.muster.refusal = new MusterException(Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, "the answer was lost");
+        assertThat(failing.run("maintenance", "end", "--host", "alpha"))
+                .isEqualTo(
+                        new Run(
+                                1,
+                                "",
+                                "the answer was lost [UNKNOWN_OUTCOME]; it may have been executed: check with 'muster maintenance ls'\n"));
+    }
+
+    @Test
+    void otherCommandsShowMaintenanceAsInformation() {
+        run("maintenance start --host alpha");
+        String mention = "in maintenance: host alpha; see 'muster maintenance ls'\n";
+
+        Run status = run("status");
+        assertThat(status.exitCode()).isZero();
+        assertThat(status.talk().lines()).contains(mention.strip());
+        assertThat(json("status").getAsJsonArray("maintenance")).hasSize(1);
+        assertThat(run("services ls").talk()).isEqualTo(mention);
+        assertThat(run("services get orders --all").data())
+                .containsPattern("o1 +draining \\(maintenance\\) ")
+                .containsPattern("o2 +up ");
+        assertThat(run("services get orders/o1 -w simple").data()).startsWith("o1\tdraining\t");
+        assertThat(run("services get orders/o1 -w json").data()).contains("\"inMaintenance\": true");
+        assertThat(run("events ls --type maintenance-started").data())
+                .contains("host alpha")
+                .hasLineCount(2);
+    }
+
+    @Test
+    void doctorIgnoresTheChecksOfInstancesInMaintenance() {
+        registry.client.writeAllDirect(List.of(
+                Change.register(ServiceInstance.of("checker.default", "c1")
+                        .namespace("muster")
+                        .endpoint("tcp", "beta", 1)),
+                Change.register(ServiceInstance.of("db", "d1")
+                        .endpoint("tcp", "gamma", 1)
+                        .metadata("muster.check", "{\"tcp\":\"tcp\"}")
+                        .metadata("muster.check.result", "{\"problem\":\"timeout\",\"seen-by\":\"c1\"}"))));
+        assertThat(run("doctor").data()).contains("default/db/d1");
+
+        run("maintenance start --host gamma --yes");
+        assertThat(run("doctor").data()).doesNotContain("default/db/d1");
+    }
+
+    private Run run(String line) {
+        return shell.run(line.split(" "));
+    }
+
+    private JsonObject json(String line) {
+        return JsonParser.parseString(run(line + " -w json").data()).getAsJsonObject();
+    }
+
+    private List<String> serving(String service) {
+        return registry.client.lookup(service).instances().stream()
+                .map(ServiceInstance::id)
+                .toList();
+    }
+}
