@@ -71,7 +71,8 @@ public final class CheckCensus {
         Map<CheckState, List<String>> groups = new EnumMap<>(CheckState.class);
         Stream.of(CheckState.values()).forEach(each -> groups.put(each, new ArrayList<>()));
         checks.forEach((name, check) -> {
-            CheckState now = checkers.cover(check.group(), name.service()) ? check.state() : CheckState.UNATTENDED;
+            boolean isKnown = check.state() == CheckState.MAINTENANCE || checkers.cover(check.group(), name.service());
+            CheckState now = isKnown ? check.state() : CheckState.UNATTENDED;
             Objects.requireNonNull(groups.get(now)).add(check.group());
         });
         return groups;

@@ -18,10 +18,15 @@ public enum CheckState {
     /** Its checker does not run it, because it is invalid or its address is not allowed. */
     REJECTED,
     /** No checker is responsible for it. */
-    UNATTENDED;
+    UNATTENDED,
+    /** The instance is in maintenance, so the result does not matter yet. */
+    MAINTENANCE;
 
     /** Returns the state that the check has while a checker is responsible for it. */
     public static CheckState of(Instance instance) {
+        if (instance.getOverrides().getMaintenance()) {
+            return MAINTENANCE;
+        }
         boolean waits = instance.getStatus() == Status.STATUS_STARTING || instance.getStatus() == Status.STATUS_DOWN;
         return CheckResult.in(instance.getMetadataMap()).map(CheckState::of).orElse(waits ? PENDING : PASSING);
     }

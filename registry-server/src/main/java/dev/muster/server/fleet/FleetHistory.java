@@ -6,6 +6,7 @@ import com.google.common.collect.Interners;
 import dev.muster.core.Limits;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.server.history.KeeperReport;
 import dev.muster.status.Details;
 import dev.muster.v1.Coverage;
 import dev.muster.v1.Event;
@@ -36,6 +37,9 @@ final class FleetHistory {
     private String gapReason = "";
     private long gapSequence;
 
+    /** When any maintenance has ended last. */
+    private long maintenanceEndMillis;
+
     FleetHistory() {
         this(MAX_LOSSES, MAX_TRANSITIONS);
     }
@@ -57,6 +61,8 @@ final class FleetHistory {
         sequence = event.getSequence();
         if (event.getType() == EventType.EVENT_TYPE_RESTORED) {
             gap("the registry was restored from a backup", 0);
+        } else if (event.getType() == EventType.EVENT_TYPE_MAINTENANCE_ENDED) {
+            maintenanceEndMillis = eventMillis;
         } else if (event.hasKey()) {
             InstanceName name = InstanceName.of(event.getKey());
             if (!Inventory.isLock(name)) {
@@ -85,13 +91,30 @@ final class FleetHistory {
         Instance past = event.getPast().getInstance();
         Supplier<Profile> last = () -> event.hasPast() ? Profile.of(past) : timeline.lastProfile(name);
         boolean wasLost = losses.counts(name);
-        losses.add(name, event, eventMillis, last);
+        boolean isPlanned = isPlanned(name, event);
+        losses.add(name, event, eventMillis, last, isPlanned);
         boolean isLost = losses.counts(name);
         boolean looksTheSame = past.getStatus() == event.getStatus() && Details.isUpdateInPlace(event);
         if ((event.hasPast() && !looksTheSame) || wasLost != isLost) {
             timeline.add(new Transition(
-                    name, eventMillis, past.getStatus(), event.getStatus(), last.get(), wasLost, isLost));
+                    name, eventMillis, past.getStatus(), event.getStatus(), last.get(), wasLost, isLost, isPlanned));
         }
+    }
+
+    /**
+     * Whether maintenance had begun before the event. The report of a keeper does not say so, but the removal before it does. If any
+     * maintenance has ended since, it may have been this one.
+     */
+    private boolean isPlanned(InstanceName name, Event event) {
+        if (KeeperReport.of(event) != null) {
+            Transition last = timeline.last(name);
+            return last != null
+                    && last.isPlanned()
+                    && last.after() == Transition.ABSENT
+                    && last.timeMillis() > maintenanceEndMillis;
+        }
+        return (event.getType() == EventType.EVENT_TYPE_INSTANCE_EXPIRED && event.hasMaintenance())
+                || event.getPast().getInstance().getOverrides().getMaintenance();
     }
 
     /** Sets the present, and forgets what is a day older. A wrong clock of this node moves it by an hour at most. */

@@ -32,7 +32,7 @@ public final class FleetSummary {
                 .setHeader(view.header())
                 .setCoverage(view.journal().coverage())
                 .setServices(Tally.conditions(services))
-                .setHosts(Tally.conditions(HostList.hosts(view, services)))
+                .setHosts(Tally.conditions(HostList.hosts(view, services, request.getNamespace())))
                 .setCounts(Tally.count(view, items, losses))
                 .addAllNamespaces(namespaces.entries())
                 .setNamespacesTotal(namespaces.total())

@@ -3,7 +3,6 @@ package dev.muster.server.fleet;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Sets;
 import dev.muster.core.name.HostNames;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.FleetHost;
@@ -21,7 +20,8 @@ public final class HostList {
     public static ListHostsResponse answer(VisibleFleet view, ListHostsRequest request) {
         String text = ServiceName.lowerCase(request.getContains());
         List<Tally<String>> matching =
-                hosts(view, view.services(VisibleFleet.scope(request.getNamespace(), ""))).stream()
+                hosts(view, view.services(VisibleFleet.scope(request.getNamespace(), "")), request.getNamespace())
+                        .stream()
                         .filter(host -> host.name().contains(text))
                         .filter(host -> request.getHost().isEmpty() || HostNames.same(request.getHost(), host.name()))
                         .toList();
@@ -41,16 +41,21 @@ public final class HostList {
                 .build();
     }
 
-    /** Returns the hosts of these services. */
-    static List<Tally<String>> hosts(VisibleFleet view, List<Tally<ServiceName>> services) {
+    /** Returns the hosts of the services of a namespace. Without a namespace, it adds those in maintenance that have no instance. */
+    static List<Tally<String>> hosts(VisibleFleet view, List<Tally<ServiceName>> services, String namespace) {
         ListMultimap<String, Inventory.Item> items = ArrayListMultimap.create();
         ListMultimap<String, Loss> losses = ArrayListMultimap.create();
         for (Tally<ServiceName> service : services) {
             service.items().forEach(item -> item.profile().hosts().forEach(host -> items.put(host, item)));
             service.losses().forEach(loss -> loss.profile().hosts().forEach(host -> losses.put(host, loss)));
         }
-        return Sets.union(items.keySet(), losses.keySet()).stream()
-                .map(host -> Tally.of(view, host, items.get(host), losses.get(host)))
+        Set<String> hosts = new HashSet<>(items.keySet());
+        hosts.addAll(losses.keySet());
+        if (namespace.isEmpty()) {
+            view.hostsInMaintenance().forEach(hosts::add);
+        }
+        return hosts.stream()
+                .map(host -> view.tally(host, items.get(host), losses.get(host)))
                 .toList();
     }
 
@@ -59,14 +64,17 @@ public final class HostList {
         host.items().forEach(item -> services.add(item.instance().key().service()));
         host.losses().forEach(loss -> services.add(loss.name().service()));
         Page<NameCount> zones = NameCounts.mostFrequent(host.profiles().map(Profile::zone));
-        return FleetHost.newBuilder()
+        FleetHost.Builder described = FleetHost.newBuilder()
                 .setHost(host.name())
                 .setCondition(host.condition())
                 .setCounts(host.counts())
                 .setServices(services.size())
                 .setServicesDown((int) services.stream().filter(view::isDown).count())
                 .addAllZones(zones.entries())
-                .setZonesTotal(zones.total())
-                .build();
+                .setZonesTotal(zones.total());
+        if (host.maintenance() != null) {
+            described.setMaintenance(host.maintenance());
+        }
+        return described.build();
     }
 }

@@ -4,6 +4,7 @@ package dev.muster.server.fleet;
 import dev.muster.v1.Lane;
 import dev.muster.v1.LaneSpan;
 import dev.muster.v1.LaneState;
+import dev.muster.v1.MaintenanceRecord;
 import dev.muster.v1.Status;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,10 +19,14 @@ final class LaneDrawing {
     private final long heldSince;
     private final long to;
 
+    /** A loss does not count since the start of the maintenance that covers it now. */
+    private final long lostUntil;
+
     /** The instance as it was just before {@code end}. */
     private Status status;
 
     private Profile profile;
+    private boolean inMaintenance;
     private boolean isLost;
     private long end;
 
@@ -32,7 +37,10 @@ final class LaneDrawing {
         heldSince = item == null ? 0 : view.heldSince(item);
         status = item == null ? Transition.ABSENT : item.instance().status();
         profile = item == null ? last : item.profile();
+        inMaintenance = item != null && item.instance().inMaintenance();
         isLost = loss != null;
+        MaintenanceRecord maintenance = loss == null ? null : view.maintenanceOf(loss);
+        lostUntil = maintenance == null ? Long.MAX_VALUE : maintenance.getStartMillis();
         end = view.journal().nowMillis();
     }
 
@@ -46,6 +54,7 @@ final class LaneDrawing {
             isLost = transition.wasLost();
             if (transition.changesRegistration()) {
                 status = transition.before();
+                inMaintenance = transition.wasInMaintenance();
                 profile = transition.profile();
             }
         }
@@ -63,7 +72,10 @@ final class LaneDrawing {
         if (status == Status.STATUS_UP && heldSince != 0 && heldSince <= end) {
             add(Math.max(start, heldSince), LaneState.LANE_STATE_HELD);
         }
-        if (status != Transition.ABSENT || isLost) {
+        if (status != Transition.ABSENT) {
+            add(start, state());
+        } else if (isLost && start < lostUntil) {
+            end = Math.min(end, lostUntil);
             add(start, state());
         }
         end = start;
@@ -73,7 +85,7 @@ final class LaneDrawing {
         return switch (status) {
             case STATUS_STARTING -> LaneState.LANE_STATE_STARTING;
             case STATUS_UP -> LaneState.LANE_STATE_UP;
-            case STATUS_DRAINING -> LaneState.LANE_STATE_DRAINING;
+            case STATUS_DRAINING -> inMaintenance ? LaneState.LANE_STATE_MAINTENANCE : LaneState.LANE_STATE_DRAINING;
             case STATUS_DOWN, UNRECOGNIZED -> LaneState.LANE_STATE_DOWN;
             case STATUS_UNSPECIFIED -> LaneState.LANE_STATE_LOST;
         };

@@ -33,7 +33,7 @@ public final class LaneList {
         long from = to - 1_000L * seconds;
         long knownFrom = Math.max(from, timeline.knownFrom());
         List<Loss> losses = view.losses(service::equals).filter(Loss::counts).toList();
-        Tally<ServiceName> present = Tally.of(view, service, view.items(service), losses);
+        Tally<ServiceName> present = view.tally(service, losses);
         Map<String, Course> courses = courses(view, present, knownFrom);
         // A drawing is large, so none is kept: those of the page are made twice.
         Page<Lane> page = Page.of(

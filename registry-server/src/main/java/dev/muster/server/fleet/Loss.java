@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lease the lease that has expired; 0 if only a keeper has reported the end
  * @param acknowledgedBy null while the loss counts
+ * @param inMaintenance whether it does not count because of maintenance
  */
 record Loss(
         InstanceName name,
@@ -18,7 +19,11 @@ record Loss(
         ExplanationReason reason,
         String cause,
         Profile profile,
-        @Nullable String acknowledgedBy) {
+        @Nullable String acknowledgedBy,
+        boolean inMaintenance) {
+    /** Released clients know no other way in which a loss stops counting than that somebody has acknowledged it. */
+    private static final String MAINTENANCE = "maintenance";
+
     /** Expiries share their causes. The report of a keeper has its own. */
     int weight() {
         boolean hasExpired = reason == ExplanationReason.EXPLANATION_REASON_LOST
@@ -31,10 +36,17 @@ record Loss(
     }
 
     Loss acknowledged(String actor) {
-        return counts() ? new Loss(name, timeMillis, lease, reason, cause, profile, actor) : this;
+        return counts() ? new Loss(name, timeMillis, lease, reason, cause, profile, actor, false) : this;
+    }
+
+    /** Returns a loss that does not count if {@code isPlanned}. */
+    Loss excusedIf(boolean isPlanned) {
+        return isPlanned && counts()
+                ? new Loss(name, timeMillis, lease, reason, cause, profile, MAINTENANCE, true)
+                : this;
     }
 
     Loss with(Profile last) {
-        return new Loss(name, timeMillis, lease, reason, cause, last, acknowledgedBy);
+        return new Loss(name, timeMillis, lease, reason, cause, last, acknowledgedBy, inMaintenance);
     }
 }

@@ -18,7 +18,7 @@ final class LossGroups {
     /** Returns the losses of each group, the oldest one first. */
     static Map<String, List<Loss>> of(VisibleFleet view, String namespace) {
         List<Loss> losses = view.losses(VisibleFleet.scope(namespace, ""))
-                .filter(Loss::counts)
+                .filter(view::counts)
                 .toList();
         Multiset<String> hosts = HashMultiset.create();
         losses.forEach(loss -> hosts.add(loss.profile().host()));

@@ -20,7 +20,8 @@ public final class LossList {
                 ? view.losses(scope)
                 : LossGroups.of(view, request.getNamespace()).getOrDefault(request.getGroup(), List.of()).stream()
                         .filter(loss -> scope.test(loss.name().service()));
-        List<Loss> matching = inScope.filter(loss -> request.getAll() || loss.counts())
+        List<Loss> matching = inScope.map(loss -> loss.excusedIf(view.maintenanceOf(loss) != null))
+                .filter(loss -> request.getAll() || loss.counts())
                 .filter(loss -> request.getHost().isEmpty() || loss.profile().isAt(request.getHost()))
                 .toList();
         Page<LostInstance> page = Page.of(
@@ -50,6 +51,7 @@ public final class LossList {
                 .setVersion(loss.profile().version())
                 .setAcknowledged(!loss.counts())
                 .setAcknowledgedBy(Objects.requireNonNullElse(loss.acknowledgedBy(), ""))
+                .setInMaintenance(loss.inMaintenance())
                 .setMayChange(view.mayChange(loss.name().service()))
                 .build();
     }

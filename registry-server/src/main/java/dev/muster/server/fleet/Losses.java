@@ -35,18 +35,24 @@ final class Losses {
         this.capacity = capacity;
     }
 
-    /** Applies an event about an instance. {@code last} finds the last data of that instance. */
-    void add(InstanceName name, Event event, long time, Supplier<Profile> last) {
+    /**
+     * Applies an event about an instance.
+     *
+     * @param last finds the last data of that instance
+     * @param isPlanned whether the event has happened during its maintenance
+     */
+    void add(InstanceName name, Event event, long time, Supplier<Profile> last, boolean isPlanned) {
         switch (event.getType()) {
             case EVENT_TYPE_INSTANCE_REGISTERED, EVENT_TYPE_INSTANCE_REPLACED -> remove(name);
-            case EVENT_TYPE_INSTANCE_EXPIRED -> expired(name, event, time, last.get());
+            case EVENT_TYPE_INSTANCE_EXPIRED ->
+                put(expired(name, event, time, last.get()).excusedIf(isPlanned));
             case EVENT_TYPE_INSTANCE_DEREGISTERED -> {
                 Loss known = byName.get(name);
                 if (known != null) {
-                    store(known.with(last.get()));
+                    store(known.with(last.get()).excusedIf(isPlanned));
                 }
             }
-            case EVENT_TYPE_CLIENT, EVENT_TYPE_CLIENT_INTERRUPTED -> reported(name, event, time, last);
+            case EVENT_TYPE_CLIENT, EVENT_TYPE_CLIENT_INTERRUPTED -> reported(name, event, time, last, isPlanned);
             case EVENT_TYPE_LOSS_ACKNOWLEDGED ->
                 byName.computeIfPresent(name, (same, loss) -> loss.acknowledged(texts.intern(event.getActor())));
             case EVENT_TYPE_KEEPER_LOST -> keeperLost(event.getLease());
@@ -54,21 +60,22 @@ final class Losses {
         }
     }
 
-    private void expired(InstanceName name, Event event, long time, Profile profile) {
+    private Loss expired(InstanceName name, Event event, long time, Profile profile) {
         ExplanationReason reason = event.getSession() == event.getLease()
                 ? ExplanationReason.EXPLANATION_REASON_LOST
                 : ExplanationReason.EXPLANATION_REASON_EXPIRED;
-        put(new Loss(name, time, event.getLease(), reason, texts.intern(event.getCause()), profile, null));
+        return new Loss(name, time, event.getLease(), reason, texts.intern(event.getCause()), profile, null, false);
     }
 
     /** As in explanations, only the newest event of a client counts. It does not take back an expiry. */
-    private void reported(InstanceName name, Event event, long time, Supplier<Profile> last) {
+    private void reported(InstanceName name, Event event, long time, Supplier<Profile> last, boolean isPlanned) {
         KeeperReport report = KeeperReport.of(event);
         Loss known = byName.get(name);
         long lease = known == null ? 0 : known.lease();
         if (report != null) {
             Profile profile = known == null ? last.get() : known.profile();
-            put(new Loss(name, time, lease, report.reason(), KeeperReport.cause(event), profile, null));
+            put(new Loss(name, time, lease, report.reason(), KeeperReport.cause(event), profile, null, false)
+                    .excusedIf(isPlanned));
         } else if (lease == 0) {
             remove(name);
         }

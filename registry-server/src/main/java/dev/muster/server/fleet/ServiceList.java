@@ -44,7 +44,7 @@ public final class ServiceList {
         Page<NameCount> versions = NameCounts.mostFrequent(profiles.stream().map(Profile::version));
         Page<NameCount> zones = NameCounts.mostFrequent(profiles.stream().map(Profile::zone));
         long now = view.journal().nowMillis();
-        return FleetService.newBuilder()
+        FleetService.Builder described = FleetService.newBuilder()
                 .setNamespace(service.name().namespace())
                 .setService(service.name().service())
                 .setCondition(service.condition())
@@ -57,7 +57,10 @@ public final class ServiceList {
                 .addAllStrips(stripSeconds.stream()
                         .map(seconds -> StripDrawing.of(view.journal(), service, seconds, now))
                         .toList())
-                .setRevision(view.revision(service.name()))
-                .build();
+                .setRevision(view.revision(service.name()));
+        if (service.maintenance() != null) {
+            described.setMaintenance(service.maintenance());
+        }
+        return described.build();
     }
 }

@@ -2,11 +2,16 @@
 package dev.muster.server.fleet;
 
 import com.google.common.primitives.Ints;
+import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.name.ServiceName;
-import dev.muster.v1.InstanceCounts;
 import dev.muster.v1.Status;
 import dev.muster.v1.Strip;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Computes the strip of a service, from the present backwards. Not thread-safe. */
 final class StripDrawing {
@@ -21,6 +26,11 @@ final class StripDrawing {
     private final int[] highest = new int[STEPS];
     private final int[] lost = new int[STEPS];
 
+    /** The steps in which the number has changed or was 0: because of maintenance, and for other reasons. */
+    private final BitSet planned = new BitSet(STEPS);
+
+    private final BitSet unplanned = new BitSet(STEPS);
+
     /** Steps begin at multiples of their length, so that they do not change from one request to the next. */
     private StripDrawing(FleetHistory journal, int seconds, long to) {
         stepMillis = seconds * 1_000 / STEPS;
@@ -34,17 +44,34 @@ final class StripDrawing {
     /** The last step contains the time {@code to}. */
     static Strip of(FleetHistory journal, Tally<ServiceName> service, int seconds, long to) {
         return new StripDrawing(journal, seconds, to)
-                .draw(service.counts(), journal.timeline().newestFirst(service.name()), journal.nowMillis());
+                .draw(service, journal.timeline().newestFirst(service.name()), journal.nowMillis());
     }
 
-    private Strip draw(InstanceCounts present, Iterable<Transition> newestFirst, long now) {
-        int serving = present.getServing();
-        int registered = present.getInstances();
-        int losses = present.getLost();
+    private Strip draw(Tally<ServiceName> present, Iterable<Transition> newestFirst, long now) {
+        int serving = present.counts().getServing();
+        int registered = present.counts().getInstances();
+        int losses = (int) present.losses().stream().filter(Loss::counts).count();
+        Set<String> inMaintenance = present.items().stream()
+                .map(Inventory.Item::instance)
+                .filter(InstanceRecord::inMaintenance)
+                .map(InstanceRecord::id)
+                .collect(Collectors.toCollection(HashSet::new));
         long end = now + 1;
         for (Transition transition : newestFirst) {
-            fill(transition.timeMillis(), end, serving);
+            String id = transition.name().id();
+            boolean isPlanned = transition.isPlanned() || inMaintenance.contains(id);
+            boolean isAllPlanned = losses == 0 && registered == inMaintenance.size() && (registered > 0 || isPlanned);
+            fill(transition.timeMillis(), end, serving, isAllPlanned);
             end = transition.timeMillis();
+            // A change at the start of a step makes no difference within it.
+            if (transition.gain(Status.STATUS_UP) != 0 && end > from && end < until && end % stepMillis != 0) {
+                (isPlanned ? planned : unplanned).set(step(end));
+            }
+            if (transition.wasInMaintenance()) {
+                inMaintenance.add(id);
+            } else if (transition.changesRegistration()) {
+                inMaintenance.remove(id);
+            }
             serving -= transition.gain(Status.STATUS_UP);
             registered += transition.gain(Transition.ABSENT);
             losses -= Boolean.compare(transition.isLost(), transition.wasLost());
@@ -53,8 +80,9 @@ final class StripDrawing {
             }
         }
         if (registered > 0 || losses > 0) {
-            fill(from, end, serving);
+            fill(from, end, serving, losses == 0 && registered == inMaintenance.size());
         }
+        planned.andNot(unplanned);
         return Strip.newBuilder()
                 .setFromMillis(from)
                 .setStepMillis(stepMillis)
@@ -62,11 +90,18 @@ final class StripDrawing {
                 .addAllLowest(Ints.asList(lowest))
                 .addAllHighest(Ints.asList(highest))
                 .addAllLost(Ints.asList(lost))
+                .addAllPlanned(IntStream.range(0, planned.isEmpty() ? 0 : STEPS)
+                        .mapToObj(planned::get)
+                        .toList())
                 .build();
     }
 
-    /** The end is exclusive. So the numbers between the changes of one batch, which nobody has seen, do not appear. */
-    private void fill(long start, long end, int serving) {
+    /**
+     * The end is exclusive. So the numbers between the changes of one batch, which nobody has seen, do not appear.
+     *
+     * @param isAllPlanned whether maintenance accounts for all instances
+     */
+    private void fill(long start, long end, int serving, boolean isAllPlanned) {
         if (Math.min(end, until) <= Math.max(start, knownFrom)) {
             return;
         }
@@ -74,6 +109,9 @@ final class StripDrawing {
         for (int i = Math.max(firstKnown, step(start)); i <= step(Math.min(end, until) - 1); i++) {
             lowest[i] = lowest[i] == UNKNOWN ? serving : Math.min(lowest[i], serving);
             highest[i] = Math.max(highest[i], serving);
+            if (serving == 0) {
+                (isAllPlanned ? planned : unplanned).set(i);
+            }
         }
     }
 

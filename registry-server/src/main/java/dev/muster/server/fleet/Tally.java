@@ -8,19 +8,41 @@ import dev.muster.v1.Condition;
 import dev.muster.v1.ConditionCounts;
 import dev.muster.v1.FleetOrder;
 import dev.muster.v1.InstanceCounts;
+import dev.muster.v1.MaintenanceRecord;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The instances and losses of a service or a host, counted. Immutable. */
-record Tally<N>(N name, List<Inventory.Item> items, List<Loss> losses, InstanceCounts counts) {
-    static <N> Tally<N> of(VisibleFleet view, N name, List<Inventory.Item> items, List<Loss> losses) {
-        return new Tally<>(name, items, losses, count(view, items, losses));
+/**
+ * The instances and losses of a service or a host, counted. Immutable.
+ *
+ * @param losses also those that do not count because of the present maintenance
+ * @param maintenance that of the service or the host as a whole
+ */
+record Tally<N>(
+        N name,
+        List<Inventory.Item> items,
+        List<Loss> losses,
+        InstanceCounts counts,
+        @Nullable MaintenanceRecord maintenance) {
+    private static final List<Condition> WORST_FIRST = List.of(
+            Condition.CONDITION_DOWN,
+            Condition.CONDITION_DEGRADED,
+            Condition.CONDITION_MAINTENANCE,
+            Condition.CONDITION_HEALTHY);
+
+    static <N> Tally<N> of(
+            VisibleFleet view,
+            N name,
+            List<Inventory.Item> items,
+            List<Loss> losses,
+            @Nullable MaintenanceRecord maintenance) {
+        return new Tally<>(name, items, losses, count(view, items, losses), maintenance);
     }
 
     static InstanceCounts count(VisibleFleet view, List<Inventory.Item> items, List<Loss> losses) {
-        InstanceCounts.Builder counts =
-                InstanceCounts.newBuilder().setInstances(items.size()).setLost(losses.size());
+        InstanceCounts.Builder counts = InstanceCounts.newBuilder().setInstances(items.size());
         for (Inventory.Item item : items) {
             switch (item.instance().status()) {
                 case STATUS_UP ->
@@ -29,6 +51,9 @@ record Tally<N>(N name, List<Inventory.Item> items, List<Loss> losses, InstanceC
                 case STATUS_STARTING -> counts.setStarting(counts.getStarting() + 1);
                 case STATUS_DRAINING -> counts.setDraining(counts.getDraining() + 1);
                 case STATUS_DOWN, STATUS_UNSPECIFIED, UNRECOGNIZED -> counts.setDown(counts.getDown() + 1);
+            }
+            if (item.instance().inMaintenance()) {
+                counts.setInMaintenance(counts.getInMaintenance() + 1);
             }
             if (view.heldSince(item) != 0) {
                 counts.setHeld(counts.getHeld() + 1);
@@ -39,7 +64,10 @@ record Tally<N>(N name, List<Inventory.Item> items, List<Loss> losses, InstanceC
             }
         }
         for (Loss loss : losses) {
-            counts.setLastLossMillis(Math.max(counts.getLastLossMillis(), loss.timeMillis()));
+            if (view.counts(loss)) {
+                counts.setLost(counts.getLost() + 1)
+                        .setLastLossMillis(Math.max(counts.getLastLossMillis(), loss.timeMillis()));
+            }
         }
         return counts.build();
     }
@@ -49,7 +77,7 @@ record Tally<N>(N name, List<Inventory.Item> items, List<Loss> losses, InstanceC
         switch (check) {
             case FAILING, DISPUTED -> counts.setFailingChecks(counts.getFailingChecks() + 1);
             case REJECTED, UNATTENDED -> counts.setIdleChecks(counts.getIdleChecks() + 1);
-            case PASSING, PENDING -> {}
+            case PASSING, PENDING, MAINTENANCE -> {}
         }
     }
 
@@ -61,6 +89,7 @@ record Tally<N>(N name, List<Inventory.Item> items, List<Loss> losses, InstanceC
                 .setDown(conditions.count(Condition.CONDITION_DOWN))
                 .setDegraded(conditions.count(Condition.CONDITION_DEGRADED))
                 .setHealthy(conditions.count(Condition.CONDITION_HEALTHY))
+                .setMaintenance(conditions.count(Condition.CONDITION_MAINTENANCE))
                 .build();
     }
 
@@ -73,18 +102,20 @@ record Tally<N>(N name, List<Inventory.Item> items, List<Loss> losses, InstanceC
     }
 
     Condition condition() {
+        int expected = counts.getInstances() - counts.getInMaintenance();
+        if (maintenance != null || expected + counts.getLost() == 0) {
+            return Condition.CONDITION_MAINTENANCE;
+        }
         int called = counts.getServing() - counts.getZeroWeight();
         if (called == 0) {
             return Condition.CONDITION_DOWN;
         }
         int doubts = counts.getLost() + counts.getHeld() + counts.getFailingChecks() + counts.getIdleChecks();
-        return doubts > 0 || called < counts.getInstances()
-                ? Condition.CONDITION_DEGRADED
-                : Condition.CONDITION_HEALTHY;
+        return doubts > 0 || called < expected ? Condition.CONDITION_DEGRADED : Condition.CONDITION_HEALTHY;
     }
 
     Place place(FleetOrder order) {
-        long rank = ((long) condition().getNumber() << Integer.SIZE) - counts.getLost() - counts.getHeld();
+        long rank = ((WORST_FIRST.indexOf(condition()) + 1L) << Integer.SIZE) - counts.getLost() - counts.getHeld();
         return new Place(order == FleetOrder.FLEET_ORDER_NAME ? 0 : rank, name.toString());
     }
 

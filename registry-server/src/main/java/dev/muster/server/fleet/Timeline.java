@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The newest transitions of all services. Taking them back from the present state gives each earlier one. Not thread-safe. */
 final class Timeline {
@@ -62,11 +63,18 @@ final class Timeline {
 
     /** Returns the data of an instance that was removed recently. */
     Profile lastProfile(InstanceName name) {
+        Transition last = last(name);
+        return last == null ? Profile.UNKNOWN : last.profile();
+    }
+
+    /** Returns the last transition of an instance, if that is a recent one. */
+    @Nullable
+    Transition last(InstanceName name) {
         for (Transition transition : Iterables.limit(newestFirst(name.service()), MAX_SEARCHED)) {
             if (transition.name().id().equals(name.id())) {
-                return transition.profile();
+                return transition;
             }
         }
-        return Profile.UNKNOWN;
+        return null;
     }
 }

@@ -10,6 +10,7 @@ import dev.muster.v1.Status;
  * @param profile the last one before the change
  * @param wasLost whether a loss counted before the change
  * @param isLost whether one counts after it
+ * @param isPlanned whether maintenance had begun before the change
  */
 record Transition(
         InstanceName name,
@@ -18,7 +19,8 @@ record Transition(
         Status after,
         Profile profile,
         boolean wasLost,
-        boolean isLost) {
+        boolean isLost,
+        boolean isPlanned) {
     /** The status of an instance that is not registered. */
     static final Status ABSENT = Status.STATUS_UNSPECIFIED;
 
@@ -28,6 +30,11 @@ record Transition(
 
     boolean changesRegistration() {
         return before != ABSENT || after != ABSENT;
+    }
+
+    /** Keepers and checkers keep their status while their host is in maintenance. */
+    boolean wasInMaintenance() {
+        return isPlanned && before == Status.STATUS_DRAINING;
     }
 
     /** By how much the number of instances with this status has risen. */

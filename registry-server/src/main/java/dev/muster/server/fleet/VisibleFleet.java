@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Streams;
 import com.google.protobuf.Message;
 import dev.muster.bridge.RunningCheckers;
 import dev.muster.core.RegistryState;
@@ -8,18 +10,22 @@ import dev.muster.core.access.Resource;
 import dev.muster.core.apply.AccessGate;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.lease.Lease;
+import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.check.CheckState;
 import dev.muster.v1.Header;
 import dev.muster.v1.InstanceKey;
+import dev.muster.v1.MaintenanceRecord;
 import dev.muster.v1.Permission;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +39,9 @@ public final class VisibleFleet {
     private final FleetHistory journal;
     private final RunningCheckers checkers;
 
+    /** The services with a loss that counts. */
+    private final Supplier<Set<ServiceName>> withLosses;
+
     VisibleFleet(RegistryState state, Header header, String identity, Inventory inventory, FleetHistory journal) {
         this.state = state;
         this.header = header;
@@ -40,6 +49,10 @@ public final class VisibleFleet {
         this.inventory = inventory;
         this.journal = journal;
         this.checkers = new RunningCheckers(state);
+        this.withLosses = Suppliers.memoize(() -> losses(name -> true)
+                .filter(this::counts)
+                .map(loss -> loss.name().service())
+                .collect(Collectors.toSet()));
     }
 
     /** Selects services by the fields of a request, either of which may be empty. */
@@ -65,24 +78,64 @@ public final class VisibleFleet {
         return journal;
     }
 
-    /** Returns the services that have an instance, or a loss that counts. */
+    /** Returns the services that have an instance, a loss that is {@link #isListed}, or maintenance. */
     List<Tally<ServiceName>> services(Predicate<ServiceName> scope) {
         Map<ServiceName, List<Loss>> lost = losses(scope)
-                .filter(Loss::counts)
+                .filter(this::isListed)
                 .collect(Collectors.groupingBy(loss -> loss.name().service(), HashMap::new, Collectors.toList()));
+        scopesInMaintenance()
+                .filter(each -> !each.isHost() && each.id().isEmpty())
+                .map(Scope::service)
+                .filter(name -> scope.test(name) && allows(Permission.PERMISSION_READ, name))
+                .forEach(name -> lost.putIfAbsent(name, List.of()));
         List<Tally<ServiceName>> services = new ArrayList<>();
         for (ServiceEntry service : state.catalog().services()) {
             ServiceName name = service.name();
             List<Inventory.Item> items = scope.test(name) ? items(name) : List.of();
             if (!items.isEmpty() && allows(Permission.PERMISSION_READ, name)) {
-                services.add(Tally.of(this, name, items, Objects.requireNonNullElse(lost.remove(name), List.of())));
+                services.add(tally(name, Objects.requireNonNullElse(lost.remove(name), List.of())));
             }
         }
-        lost.forEach((name, losses) -> services.add(Tally.of(this, name, List.of(), losses)));
+        lost.forEach((name, losses) -> services.add(tally(name, losses)));
         return services;
     }
 
-    /** Returns the losses, also acknowledged ones, the oldest one first. */
+    Tally<ServiceName> tally(ServiceName name, List<Loss> losses) {
+        return Tally.of(this, name, items(name), losses, state.maintenance().ofService(name));
+    }
+
+    Tally<String> tally(String host, List<Inventory.Item> items, List<Loss> losses) {
+        return Tally.of(this, host, items, losses, state.maintenance().ofHost(host));
+    }
+
+    /** In canonical form. */
+    Stream<String> hostsInMaintenance() {
+        return scopesInMaintenance().filter(Scope::isHost).map(Scope::host);
+    }
+
+    private Stream<Scope> scopesInMaintenance() {
+        return Streams.stream(state.maintenance().after(Scope.LOWEST))
+                .filter(entry -> !entry.getEnded())
+                .map(entry -> Scope.of(entry.getRecord().getScope()));
+    }
+
+    /** Returns the maintenance that would cover the instance if it returned. */
+    @Nullable
+    MaintenanceRecord maintenanceOf(Loss loss) {
+        return state.maintenance().covering(loss.name(), loss.profile().hosts());
+    }
+
+    /** Whether the loss is trouble now. */
+    boolean counts(Loss loss) {
+        return loss.counts() && maintenanceOf(loss) == null;
+    }
+
+    /** Services and hosts stay listed while maintenance accounts for their losses. */
+    private boolean isListed(Loss loss) {
+        return loss.counts() || (loss.inMaintenance() && maintenanceOf(loss) != null);
+    }
+
+    /** Returns the losses as the events leave them, also those that do not count, the oldest one first. */
     Stream<Loss> losses(Predicate<ServiceName> scope) {
         return journal.losses().all().stream()
                 .filter(loss -> scope.test(loss.name().service())
@@ -94,8 +147,15 @@ public final class VisibleFleet {
         return inventory.of(name);
     }
 
+    /** Whether the service has the condition DOWN. */
     boolean isDown(ServiceName name) {
-        return items(name).stream().noneMatch(Inventory.Item::getsCalls);
+        List<Inventory.Item> items = items(name);
+        if (items.stream().anyMatch(Inventory.Item::getsCalls)
+                || state.maintenance().ofService(name) != null) {
+            return false;
+        }
+        return items.stream().anyMatch(item -> !item.instance().inMaintenance())
+                || withLosses.get().contains(name);
     }
 
     long revision(ServiceName name) {
@@ -103,18 +163,27 @@ public final class VisibleFleet {
         return service == null ? 0 : service.revision();
     }
 
-    /** Returns 0 if the instance is not held. */
+    /** Returns 0 if the instance is not held, or if maintenance accounts for that. */
     long heldSince(Inventory.Item item) {
         Lease lease = state.leases().heldCount() == 0
                 ? null
                 : state.leases().get(item.instance().lease());
-        return lease == null ? 0 : lease.heldSinceMillis();
+        long since = lease == null ? 0 : lease.heldSinceMillis();
+        return since == 0
+                        || state.maintenance()
+                                        .covering(
+                                                item.instance().key(),
+                                                item.profile().hosts())
+                                != null
+                ? 0
+                : since;
     }
 
     /** Returns null if the instance has no check. */
     @Nullable
     CheckState check(Inventory.Item item) {
         return item.check() == null
+                        || item.check() == CheckState.MAINTENANCE
                         || checkers.cover(
                                 item.checkGroup(), item.instance().key().service())
                 ? item.check()
@@ -132,7 +201,7 @@ public final class VisibleFleet {
     /** How many of the losses the caller may still acknowledge. */
     int permitted(List<Loss> losses) {
         return (int) losses.stream()
-                .filter(loss -> loss.counts() && mayChange(loss.name().service()))
+                .filter(loss -> counts(loss) && mayChange(loss.name().service()))
                 .count();
     }
 

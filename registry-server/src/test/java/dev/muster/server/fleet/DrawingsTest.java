@@ -8,17 +8,14 @@ import dev.muster.internal.v1.Command;
 import dev.muster.support.Seeds;
 import dev.muster.v1.Lane;
 import dev.muster.v1.LaneState;
-import dev.muster.v1.ListFleetServicesRequest;
 import dev.muster.v1.ListLanesRequest;
 import dev.muster.v1.ListLanesResponse;
 import dev.muster.v1.Status;
-import dev.muster.v1.Strip;
 import dev.muster.v1.UpdateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class DrawingsTest extends FleetFixture {
@@ -41,7 +38,7 @@ final class DrawingsTest extends FleetFixture {
         pass(1);
 
         assertThat(lanes("web").getLanesList())
-                .extracting(DrawingsTest::text)
+                .extracting(FleetFixture::text)
                 .containsExactly("0-1 UP 1@h1, 1-2 DRAINING 1@h1, 3-6 UP 2@h2", "0-4 UP @h9, 4-5 LOST @h9");
         assertThat(strip(3_600).getLowestList()).hasSize(60).endsWith(-1, 2, 1, 1, 2, 1, 1, 1);
         assertThat(strip(3_600).getLostList()).endsWith(0, 1, 0, 0);
@@ -58,7 +55,7 @@ final class DrawingsTest extends FleetFixture {
         pass(120);
 
         assertThat(lanes("web").getLanesList())
-                .extracting(DrawingsTest::text)
+                .extracting(FleetFixture::text)
                 .containsExactly("2940-3000 LOST @h", "2940-3000 UP @h");
         assertThat(strip(3_600).getHighestList()).containsOnly(1);
         assertThat(strip(86_400).getLowestList()).startsWith(2).endsWith(1);
@@ -80,7 +77,7 @@ final class DrawingsTest extends FleetFixture {
         ListLanesResponse past = lanesTo(START + 60 * MINUTE);
 
         assertThat(past.getLanesList())
-                .extracting(DrawingsTest::text)
+                .extracting(FleetFixture::text)
                 .containsExactly("0-58 UP @h, 58-60 LOST @h", "0-60 UP @h");
         assertThat(past.getStrip().getLowestList()).endsWith(2, 1, 1, 1);
         assertThat(past.getStrip().getLostList()).endsWith(0, 1, 0, 0);
@@ -150,23 +147,5 @@ final class DrawingsTest extends FleetFixture {
     private ListLanesResponse lanesTo(long millis) {
         ListLanesRequest.Builder request = ListLanesRequest.newBuilder().setService("web");
         return read(view -> LaneList.answer(view, request.setToMillis(millis).build()));
-    }
-
-    private Strip strip(int seconds) {
-        return services(ListFleetServicesRequest.newBuilder().addStripSeconds(seconds))
-                .getServices(0)
-                .getStrips(0);
-    }
-
-    private static String text(Lane lane) {
-        return lane.getSpansList().stream()
-                .map(span -> "%d-%d %s %s@%s"
-                        .formatted(
-                                (span.getFromMillis() - START) / MINUTE,
-                                (span.getToMillis() - START) / MINUTE,
-                                span.getState().name().replace("LANE_STATE_", ""),
-                                span.getVersion(),
-                                span.getHost()))
-                .collect(Collectors.joining(", "));
     }
 }

@@ -19,18 +19,23 @@ import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.SingleReplica;
 import dev.muster.server.task.FakeEventLoop;
 import dev.muster.v1.AcknowledgeLossesRequest;
+import dev.muster.v1.AppendEventRequest;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.Endpoint;
+import dev.muster.v1.FleetHost;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
+import dev.muster.v1.Lane;
 import dev.muster.v1.ListFleetServicesRequest;
 import dev.muster.v1.ListFleetServicesResponse;
+import dev.muster.v1.ListHostsRequest;
 import dev.muster.v1.ListLanesRequest;
 import dev.muster.v1.ListLanesResponse;
 import dev.muster.v1.ListLossesRequest;
 import dev.muster.v1.LostInstance;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.Result;
+import dev.muster.v1.Strip;
 import dev.muster.v1.SummarizeFleetRequest;
 import dev.muster.v1.SummarizeFleetResponse;
 import java.nio.file.Path;
@@ -38,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -185,6 +191,40 @@ abstract class FleetFixture {
                 .setAcknowledgeLosses(AcknowledgeLossesRequest.newBuilder()
                         .addLosses(key(name))
                         .setRevision(revision)));
+    }
+
+    void report(String name, String kind) {
+        run(Command.newBuilder()
+                .setSession(Replicas.opened(replica, 10_000))
+                .setGeneration(1)
+                .setSequence(1)
+                .setAppendEvent(AppendEventRequest.newBuilder()
+                        .setKey(key(name))
+                        .setKind(kind)
+                        .setText("web: exit 1 [2026-12-26T10:15:05.297Z web.5 97db919c#9]")));
+    }
+
+    List<FleetHost> hosts() {
+        return read(view -> HostList.answer(view, ListHostsRequest.getDefaultInstance()))
+                .getHostsList();
+    }
+
+    Strip strip(int seconds) {
+        return services(ListFleetServicesRequest.newBuilder().addStripSeconds(seconds))
+                .getServices(0)
+                .getStrips(0);
+    }
+
+    static String text(Lane lane) {
+        return lane.getSpansList().stream()
+                .map(span -> "%d-%d %s %s@%s"
+                        .formatted(
+                                (span.getFromMillis() - START) / MINUTE,
+                                (span.getToMillis() - START) / MINUTE,
+                                span.getState().name().replace("LANE_STATE_", ""),
+                                span.getVersion(),
+                                span.getHost()))
+                .collect(Collectors.joining(", "));
     }
 
     Result run(Command.Builder command) {

@@ -14,7 +14,6 @@ import dev.muster.internal.v1.Command;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.AccessRole;
 import dev.muster.v1.AccessRule;
-import dev.muster.v1.AppendEventRequest;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.ChangeAccessRequest;
 import dev.muster.v1.Condition;
@@ -29,7 +28,6 @@ import dev.muster.v1.LaneSpan;
 import dev.muster.v1.LaneState;
 import dev.muster.v1.ListFleetServicesRequest;
 import dev.muster.v1.ListFleetServicesResponse;
-import dev.muster.v1.ListHostsRequest;
 import dev.muster.v1.ListLanesRequest;
 import dev.muster.v1.ListLossesRequest;
 import dev.muster.v1.LossGroup;
@@ -327,22 +325,6 @@ final class FleetListsTest extends FleetFixture {
 
     private void access(ChangeAccessRequest.Builder change) {
         run(Command.newBuilder().setChangeAccess(change));
-    }
-
-    private void report(String name, String kind) {
-        run(Command.newBuilder()
-                .setSession(Replicas.opened(replica, 10_000))
-                .setGeneration(1)
-                .setSequence(1)
-                .setAppendEvent(AppendEventRequest.newBuilder()
-                        .setKey(key(name))
-                        .setKind(kind)
-                        .setText("web: exit 1 [2026-12-26T10:15:05.297Z web.5 97db919c#9]")));
-    }
-
-    private List<FleetHost> hosts() {
-        return read(view -> HostList.answer(view, ListHostsRequest.getDefaultInstance()))
-                .getHostsList();
     }
 
     private static ListFleetServicesRequest.Builder query() {

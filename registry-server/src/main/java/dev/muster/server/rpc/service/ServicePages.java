@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
+import com.google.common.collect.Iterables;
 import dev.muster.core.Limits;
 import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
@@ -66,8 +67,16 @@ public final class ServicePages {
     private static boolean isWanted(RegistryState state, ServiceEntry service, ListServicesRequest request) {
         return (request.getContains().isEmpty()
                         || service.name().toString().contains(ServiceName.lowerCase(request.getContains())))
-                && (!request.getImpaired() || service.serving() < service.size() || Lookups.held(state, service) > 0)
+                && (!request.getImpaired() || isImpaired(state, service))
                 && !((request.getWithoutLocks() || request.getNamespace().isEmpty()) && Locks.isLock(service));
+    }
+
+    private static boolean isImpaired(RegistryState state, ServiceEntry service) {
+        boolean lacksSome = service.serving() < service.size() || Lookups.held(state, service) > 0;
+        return lacksSome
+                && Iterables.any(
+                        service.unordered(),
+                        instance -> !instance.inMaintenance() && (!instance.serving() || state.isHeld(instance)));
     }
 
     private static ServiceSummary summary(RegistryState state, ServiceEntry service) {
