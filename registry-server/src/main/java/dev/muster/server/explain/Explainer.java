@@ -8,6 +8,7 @@ import dev.muster.answer.Payload;
 import dev.muster.bridge.RunningCheckers;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.history.EventHistory;
 import dev.muster.v1.Event;
@@ -78,6 +79,11 @@ public record Explainer(EventHistory history, RegistryState state, LookupRequest
         }
         CheckExplanation checks = new CheckExplanation(new RunningCheckers(state));
         SiteExplanation sites = new SiteExplanation(state);
+        // A state of the past has the maintenance of the present.
+        MaintenanceExplanation maintenance = new MaintenanceExplanation(
+                state.catalog(),
+                request.hasAt() ? Maintenances.empty() : state.maintenance(),
+                ServiceName.of(request.getNamespace(), request.getService()));
         long eventBytes = PARSED_FACTOR
                 * events.stream().mapToLong(Event::getSerializedSize).sum();
         long pastBytes = request.hasAt() ? state.estimatedBytes() : 0;
@@ -85,7 +91,9 @@ public record Explainer(EventHistory history, RegistryState state, LookupRequest
                 head.build(),
                 ExplainResponse.INSTANCES_FIELD_NUMBER,
                 Elements.of(
-                        Lists.transform(explanations, each -> sites.addTo(checks.addTo(each))),
+                        Lists.transform(
+                                explanations,
+                                each -> sites.addTo(checks.addTo(OverrideExplanation.addTo(maintenance.addTo(each))))),
                         eventBytes + pastBytes));
     }
 

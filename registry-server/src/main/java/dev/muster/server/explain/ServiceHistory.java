@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import com.google.common.collect.Lists;
+import dev.muster.config.check.Check;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.server.history.KeeperReport;
 import dev.muster.v1.Event;
@@ -101,12 +102,14 @@ final class ServiceHistory {
     /** A part of all explanations, ordered by id, and the number of serving instances that are not in it. */
     record Selection(List<Explanation> explanations, int omittedInLookup) {}
 
-    /** Selects instances that do not serve or are held, then lost ones, then those that serve, and then those that have left. */
+    /** Selects instances that do not serve or are held, then lost ones, then those that serve or are in maintenance, and then those that have left. */
     Selection worst(List<InstanceRecord> registered, Predicate<InstanceRecord> isHeld, int limit) {
-        Predicate<InstanceRecord> isWell = instance -> instance.serving() && !isHeld.test(instance);
+        Predicate<InstanceRecord> isWell =
+                instance -> instance.inMaintenance() || (instance.serving() && !isHeld.test(instance));
         Predicate<Explanation> hasLeft =
                 absent -> absent.getReason() == ExplanationReason.EXPLANATION_REASON_DEREGISTERED
-                        || absent.getReason() == ExplanationReason.EXPLANATION_REASON_FENCED;
+                        || absent.getReason() == ExplanationReason.EXPLANATION_REASON_FENCED
+                        || absent.hasMaintenance();
         List<Explanation> allAbsent = absent(registered);
         List<InstanceRecord> listed = new ArrayList<>();
         List<Explanation> absent = new ArrayList<>();
@@ -186,8 +189,15 @@ final class ServiceHistory {
                     .setReason(reason(instance.getStatus()))
                     .setExplanation((serves
                                     ? "it is registered and serves"
-                                    : "it is registered, but its status is " + name(instance))
-                            + (event == null ? "" : " (" + event.getCause() + ", by " + actor(instance, event) + ")"));
+                                    : "it is registered, but its status is " + name(instance.getStatus()))
+                            + (event == null || instance.getOverrides().getMaintenance()
+                                    ? ""
+                                    : " (" + event.getCause() + ", by " + actor(instance, event) + ")"));
+        }
+        Event removal = checkRemoval(instance);
+        if (removal != null) {
+            explanation.setExplanation(
+                    explanation.getExplanation() + "; its check was removed by " + removal.getActor());
         }
         if (event != null) {
             explanation.setEvent(withoutPast(event));
@@ -195,8 +205,20 @@ final class ServiceHistory {
         return explanation.build();
     }
 
-    private static String name(Instance instance) {
-        return instance.getStatus().name().replace("STATUS_", "").toLowerCase(Locale.ROOT);
+    static String name(Status status) {
+        return status.name().replace("STATUS_", "").toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the update since which this incarnation has no check, if it had one. */
+    private @Nullable Event checkRemoval(Instance instance) {
+        if (instance.containsMetadata(Check.METADATA_KEY)) {
+            return null;
+        }
+        return newestIncarnation(instance.getKey().getId()).stream()
+                .takeWhile(event -> event.getType() == EventType.EVENT_TYPE_INSTANCE_UPDATED)
+                .filter(event -> event.getPast().getInstance().containsMetadata(Check.METADATA_KEY))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the event since which the instance has its status without interruption. */
@@ -219,11 +241,15 @@ final class ServiceHistory {
         return all.isEmpty() ? List.of() : all.get(0);
     }
 
-    /** If an instance belongs to a session, an update outside of sessions comes from an operator and not from the process. */
+    /**
+     * If an instance belongs to a session, an update outside of sessions comes from an operator and not from the process. The end of
+     * maintenance can also come from the leader.
+     */
     private static String actor(Instance instance, Event event) {
         boolean isOperator = event.getType() == EventType.EVENT_TYPE_INSTANCE_UPDATED
                 && event.getSession() == 0
-                && instance.getLease() != 0;
+                && instance.getLease() != 0
+                && !event.getPast().getInstance().getOverrides().getMaintenance();
         return (isOperator ? "an operator, " : "") + event.getActor();
     }
 
@@ -241,6 +267,9 @@ final class ServiceHistory {
                         what + " was removed on request",
                         last);
         };
+        if (last.hasMaintenance()) {
+            explanation.setMaintenance(last.getMaintenance());
+        }
         if (last.getPast().hasInstance()) {
             explanation.setInstance(last.getPast().getInstance());
         }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.history;
 
+import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
+import dev.muster.v1.Instance;
 import dev.muster.v1.ListEventsRequest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -162,10 +164,25 @@ final class RecentEvents {
         }
     }
 
+    /** Of the instance before an update, only this remains: whether it had a check, and whether it was in maintenance. */
     private static Event compact(Event event) {
-        return event.hasPast() && !REMOVALS.contains(event.getType())
-                ? event.toBuilder().clearPast().build()
-                : event;
+        if (!event.hasPast() || REMOVALS.contains(event.getType())) {
+            return event;
+        }
+        Event.Builder compact = event.toBuilder().clearPast();
+        if (event.getType() == EventType.EVENT_TYPE_INSTANCE_UPDATED) {
+            Instance before = event.getPast().getInstance();
+            if (before.containsMetadata(SystemMetadata.CHECK)) {
+                compact.getPastBuilder().getInstanceBuilder().putMetadata(SystemMetadata.CHECK, "");
+            }
+            if (before.getOverrides().getMaintenance()) {
+                compact.getPastBuilder()
+                        .getInstanceBuilder()
+                        .getOverridesBuilder()
+                        .setMaintenance(true);
+            }
+        }
+        return compact.build();
     }
 
     private void removeOldest() {

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.explain;
+
+import dev.muster.core.catalog.SystemMetadata;
+import dev.muster.v1.Explanation;
+import dev.muster.v1.Overrides;
+import dev.muster.v1.Status;
+import java.util.StringJoiner;
+
+/** Adds to an explanation which values of a registered instance are not those of its process or its check. Stateless. */
+final class OverrideExplanation {
+    private OverrideExplanation() {}
+
+    static Explanation addTo(Explanation explanation) {
+        if (!explanation.getRegistered() || !explanation.getInstance().hasOverrides()) {
+            return explanation;
+        }
+        Overrides overrides = explanation.getInstance().getOverrides();
+        StringJoiner text = new StringJoiner("; ").add(explanation.getExplanation());
+        if (overrides.hasDrainedBy()) {
+            text.add("it was drained by " + overrides.getDrainedBy() + ", which its process cannot undo");
+        }
+        if (overrides.getOwnStatus() != Status.STATUS_UNSPECIFIED) {
+            // Checkers record results for an instance that drains, but set no status.
+            String remark = SystemMetadata.isChecked(explanation.getInstance())
+                    ? ", which its check does not change meanwhile"
+                    : "";
+            text.add("its own status is " + ServiceHistory.name(overrides.getOwnStatus()) + remark);
+        }
+        if (overrides.hasOwnWeight()) {
+            text.add("an operator has changed its weight from " + overrides.getOwnWeight() + " to "
+                    + explanation.getInstance().getWeight());
+        }
+        if (overrides.getMetadataChanged()) {
+            text.add("an operator has changed its metadata");
+        }
+        return explanation.toBuilder().setExplanation(text.toString()).build();
+    }
+}
