@@ -189,9 +189,11 @@ groups:
             A standby site would lose all newer changes. 'muster status' names the host and the folder, and the command that forgets a
             folder that was given up. On that host, 'muster keeper ps' and 'muster keeper logs' show the cause.
 
-      # A keeper is known for a week after it was lost.
+      # A keeper is known for a week after it was lost. One whose host is in maintenance is not missed until that ends.
       - alert: MusterKeeperLost
-        expr: max by (job) (muster_keepers) < max by (job) (max_over_time(muster_keepers[1w]))
+        expr: >-
+          max by (job) (muster_keepers) < max by (job) (max_over_time(muster_keepers[1w]))
+          unless max by (job) (muster_keepers + muster_maintenance_absent_keepers) >= max by (job) (max_over_time(muster_keepers[1w]))
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -241,11 +243,14 @@ groups:
           summary: "{{ $labels.job }} has {{ $value }} health checks that do not pass ({{ $labels.state }})."
           description: "'muster doctor' names the instances and the reasons. Remove an instance whose program was given up."
 
-      # Compares with the value 10 minutes ago. If no node was reached then, with the last one before.
+      # Compares with the value 10 minutes ago. If no node was reached then, with the last one before. Instances that have left
+      # during maintenance since then do not count.
       - alert: MusterInstancesDropped
         expr: >-
           max by (job) (muster_instances) < 0.7 * (
           (max by (job) (muster_instances offset 10m) or max by (job) (last_over_time(muster_instances[1h] offset 10m))) >= 10)
+          unless max by (job) (muster_instances + muster_maintenance_absent_instances)
+          - max by (job) (min_over_time(muster_maintenance_absent_instances[11m])) >= 0.7 * max by (job) (muster_instances offset 10m)
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -254,6 +254,28 @@ tests:
               summary: orders has no instance in the registry any more.
               description: "'muster explain orders' shows why. If the service was removed, silence this alert for a day."
 
+  # Half of the instances leave with their keeper. Later others fail, and then the maintenance ends without the keeper.
+  - name: a host in maintenance
+    interval: 1m
+    input_series:
+      - {series: 'muster_build_info{job="m", instance="a"}', values: '1x90'}
+      - {series: 'muster_instances{job="m", instance="a"}', values: '100x11 50x29 30x48'}
+      - {series: 'muster_maintenance_absent_instances{job="m", instance="a"}', values: '0x11 50x49 0x28'}
+      - {series: 'muster_keepers{job="m", instance="a"}', values: '2x11 1x78'}
+      - {series: 'muster_maintenance_absent_keepers{job="m", instance="a"}', values: '0x11 1x49 0x28'}
+      - {series: 'muster_checks{job="m", instance="a", state="maintenance"}', values: '0x11 9x49 0x28'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 20m, exp_samples: []}
+      - {expr: ALERTS, eval_time: 40m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="MusterInstancesDropped"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 75m
+        exp_samples:
+          - {labels: '{alertname="MusterKeeperLost"}', value: 1}
+
   - name: a cluster that returns without half of its instances
     interval: 1m
     input_series:

@@ -95,6 +95,7 @@ public final class NodeMetrics {
                 },
                 "state");
         addChecks(factory);
+        addAbsences(factory);
         SiteGauges.add(factory, () -> state.get());
         registry.register(status);
         Info.builder()
@@ -117,6 +118,18 @@ public final class NodeMetrics {
                 "muster_checkers",
                 "Checkers of all groups that run.",
                 series -> series.call(new RunningCheckers(state.get()).count()));
+    }
+
+    private void addAbsences(MetricFactory factory) {
+        Absences absences = new Absences(() -> state.get());
+        factory.gauge(
+                "muster_maintenance_absent_instances",
+                "Instances that have left during maintenance that still lasts.",
+                series -> series.call(absences.instances()));
+        factory.gauge(
+                "muster_maintenance_absent_keepers",
+                "Keepers that have left a host that is in maintenance.",
+                series -> series.call(absences.keepers()));
     }
 
     /** The metrics of the replicated log. */
