@@ -172,6 +172,9 @@ final class ConsoleChangesTest {
         browser.go("hosts?host=10.0.9.4");
         browser.awaitText("Lost here");
         assertThat(browser.texts("button:disabled[title*='feature level 4']")).containsExactly("Acknowledge");
+        browser.click("Start maintenance");
+        browser.awaitText("muster upgrade finish");
+        assertThat(browser.texts("dialog").get(0)).contains("This needs feature level 5, and the cluster has 3.");
         browser.go("locks");
         browser.awaitText("This needs feature level 4, and the cluster has 3.");
     }
@@ -250,7 +253,7 @@ final class ConsoleChangesTest {
             browser.awaitText("Acknowledge 1 of 2 losses");
             browser.click("Acknowledge");
             browser.awaitText("1 loss is acknowledged. Others are not");
-            browser.awaitTexts("button:disabled", "Acknowledge");
+            browser.awaitTexts("button:disabled", "Start maintenance", "Acknowledge");
 
             browser.go("hosts?host=10.0.9.2");
             browser.awaitTexts("td.state", "lost", "lost");

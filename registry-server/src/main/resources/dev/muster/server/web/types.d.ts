@@ -17,7 +17,10 @@ export type Instance = Key & {
   incarnation: number;
   modifyRevision: number;
   registeredAt: string;
+  overrides?: { maintenance: boolean; drainedBy?: string; ownStatus?: string };
 };
+export type Scope = Partial<Key & { host: string }>;
+export type Maintenance = Scope & { reason: string; actor: string; start: string; end?: string };
 export type LogEvent = Key & {
   sequence: number;
   revision: number;
@@ -33,9 +36,17 @@ export type LogEvent = Key & {
   first?: string;
   last?: string;
   failover?: { oldLeader: string; silenceMillis: number; electionMillis: number };
+  maintenance?: Maintenance;
 };
 export type Explanation = Key &
-  Partial<Instance> & { reason: string; explanation: string; registered: boolean; inLookup: boolean; event?: LogEvent };
+  Partial<Instance> & {
+    reason: string;
+    explanation: string;
+    registered: boolean;
+    inLookup: boolean;
+    event?: LogEvent;
+    maintenance?: Maintenance;
+  };
 export type NodeStatus = {
   role: string;
   ready: boolean;
@@ -70,7 +81,7 @@ export type HeldLock = {
   waiters?: number;
 };
 
-export type Condition = 'down' | 'degraded' | 'healthy';
+export type Condition = 'down' | 'degraded' | 'maintenance' | 'healthy';
 export type Conditions = Record<Condition | 'total', number>;
 export type Counts = Record<
   | 'instances'
@@ -78,6 +89,7 @@ export type Counts = Record<
   | 'zeroWeight'
   | 'starting'
   | 'draining'
+  | 'inMaintenance'
   | 'down'
   | 'held'
   | 'lost'
@@ -94,8 +106,9 @@ export type Steps = {
   lowest: number[];
   highest: number[];
   lost: number[];
+  planned?: boolean[];
 };
-export type Judged = Counts & { condition: Condition; zones: Names; zonesTotal: number };
+export type Judged = Counts & { condition: Condition; zones: Names; zonesTotal: number; maintenance?: Maintenance };
 export type Service = ServiceName &
   Judged & { versions: Names; versionsTotal: number; mayChange: boolean; strips: Steps[] };
 export type Host = Judged & { host: string; services: number; servicesDown: number };
@@ -103,6 +116,7 @@ export type Listing = { total: number; matching: Conditions; nextPageToken: stri
 export type Loss = Key &
   Record<'time' | 'reason' | 'cause' | 'host' | 'zone' | 'version' | 'acknowledgedBy', string> & {
     acknowledged: boolean;
+    inMaintenance: boolean;
     mayChange: boolean;
   };
 export type LossGroup = ServiceName &
@@ -155,7 +169,7 @@ export type Outcome<T> = { value: T; error?: undefined } | { value?: undefined; 
 /** Data that is read again and again: its last value, when that arrived, and the error if it is not current. */
 export type Reading<T> = { value?: T; readAt?: number; error?: Failure };
 
-export type Severity = 'bad' | 'warn' | 'ok' | 'off';
+export type Severity = 'bad' | 'warn' | 'planned' | 'ok' | 'off';
 export type Judgement = { level: Severity; text: string };
 
 export type Finding = Judgement & {

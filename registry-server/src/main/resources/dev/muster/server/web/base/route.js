@@ -2,7 +2,7 @@
 /** The address of a view is the part of the URL behind "#", for example #/services/default/orders?at=12. */
 /** @import { Member, Query, Route } from '../types.js' */
 
-/** The value of the parameter `show` for all that is not healthy. */
+/** The value of the parameter `show` for all that is in trouble. */
 export const TROUBLE = 'down,degraded';
 
 /** @param {string} segment */

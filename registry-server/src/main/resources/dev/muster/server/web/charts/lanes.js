@@ -18,7 +18,7 @@ const TICK_MINUTES = [1, 2, 5, 10, 30, 60, 120, 240];
 /** A span has a text if it covers this share of the width. */
 const MIN_LABELLED = 0.05;
 
-const OTHER_STATES = ['starting', 'draining', 'held', 'down', 'lost'];
+const OTHER_STATES = ['starting', 'draining', 'maintenance', 'held', 'down', 'lost'];
 
 /** @param {number} share */
 const percent = (share) => `${(100 * share).toFixed(3)}%`;

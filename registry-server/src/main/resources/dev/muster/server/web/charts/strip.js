@@ -14,7 +14,7 @@ const MIN_HEIGHT = 2;
  * The parts of one bar: their kind, bottom and top.
  * @type {(steps: Steps, index: number, most: number) => [string, number, number][]}
  */
-function partsOf({ lowest, highest, lost }, index, most) {
+function partsOf({ lowest, highest, lost, planned = [] }, index, most) {
   // At full height, the losses of a host form one line through all its services.
   if (lost[index]) {
     return [['dropped', 0, HEIGHT]];
@@ -29,8 +29,11 @@ function partsOf({ lowest, highest, lost }, index, most) {
     const base = Math.min(low, high - 2 * MIN_HEIGHT);
     return [
       ['serving', 0, base],
-      ['changing', base, high],
+      [planned[index] ? 'paused' : 'changing', base, high],
     ];
+  }
+  if (!low && planned[index]) {
+    return [['paused', 0, HEIGHT / 4]];
   }
   // A broken bar differs from a full one without colours, too.
   return low
@@ -56,7 +59,7 @@ function describe({ from, knownFrom, lowest, highest, lost }) {
 export function Strip({ steps, start = Date.parse(steps.from) }) {
   const most = Math.max(...steps.highest);
   /** @type {Record<string, string>} */
-  const outlines = { unknown: '', outage: '', serving: '', changing: '', dropped: '' };
+  const outlines = { unknown: '', outage: '', serving: '', changing: '', paused: '', dropped: '' };
   for (const index of steps.lowest.keys()) {
     for (const [kind, bottom, top] of partsOf(steps, index, most)) {
       outlines[kind] += `M${index} ${(HEIGHT - bottom).toFixed(1)}h${BAR_WIDTH}V${(HEIGHT - top).toFixed(1)}H${index}z`;
@@ -73,6 +76,7 @@ export function Strip({ steps, start = Date.parse(steps.from) }) {
 const KINDS = {
   serving: 'serving',
   changing: 'came or went',
+  paused: 'maintenance',
   dropped: 'lost',
   outage: 'none served',
   unknown: 'no data',

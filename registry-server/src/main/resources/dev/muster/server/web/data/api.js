@@ -2,6 +2,7 @@
 /** Calls the JSON API of the node that serves this page. URLs are relative to the page, which can be below a path of a proxy. */
 import { adjustClock, now } from '../base/clock.js';
 import { query } from '../base/route.js';
+import { RAISE_LEVEL } from './feature-level.js';
 /** @import { Outcome, Query } from '../types.js' */
 
 const TOKEN = 'muster-token';
@@ -21,7 +22,7 @@ export const token = {
 const HINTS = {
   400: '',
   401: 'sign in with a valid token',
-  501: 'upgrade all nodes, and raise the feature level',
+  501: RAISE_LEVEL,
   503: 'try again when the nodes serve',
   504: 'look at the page again when the nodes serve',
 };

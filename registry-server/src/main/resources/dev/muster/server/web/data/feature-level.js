@@ -2,6 +2,9 @@
 /** The feature level of the cluster, so that pages do not offer what cannot work yet. */
 /** @import { Member } from '../types.js' */
 
+/** What an operator has to do about a level that is too low. */
+export const RAISE_LEVEL = 'upgrade all nodes, and raise the feature level with "muster upgrade finish"';
+
 /** 0 while it is not known. */
 let active = 0;
 

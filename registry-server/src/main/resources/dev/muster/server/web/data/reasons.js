@@ -2,7 +2,7 @@
 import { now } from '../base/clock.js';
 import { sortedBy } from '../base/order.js';
 import { siteOf } from './sites.js';
-/** @import { Explanation, Judgement, LogEvent, Severity } from '../types.js' */
+/** @import { Explanation, Instance, Judgement, LogEvent, Severity } from '../types.js' */
 
 /**
  * What the reasons of explanations mean for an operator: a short word, how bad it is, and the next step.
@@ -27,6 +27,7 @@ const REASONS = {
   ],
   draining: ['draining', 'warn', 'Undo this if nobody is going to stop it.'],
   starting: ['starting', 'warn', 'Wait until its process reports the status up.'],
+  maintenance: ['maintenance', 'planned', ''],
   serving: ['serves', 'ok', ''],
   fenced: ['replaced', 'off', 'Another process has registered under its name. Give each process its own instance id.'],
   deregistered: ['removed', 'off', 'It was removed on request. It is listed again when it registers again.'],
@@ -52,20 +53,33 @@ const CHECKED_STEPS = {
  */
 export const checkOf = ({ lease, metadata }) => !lease && metadata?.['muster.check'];
 
+/** @typedef {{reason: string, inMaintenance?: boolean} & Partial<Explanation>} Reasoned an explanation or a loss */
+
+/**
+ * Maintenance accounts for an instance that it covers, and for a loss during it.
+ * @param {Reasoned} line
+ */
+function reasonOf({ reason, registered, overrides, maintenance, inMaintenance }) {
+  const isExcusedLoss = REASONS[reason]?.[1] === 'bad' && (maintenance || inMaintenance);
+  return (registered ? overrides?.maintenance : isExcusedLoss) ? 'maintenance' : reason;
+}
+
 /** @param {Explanation} line */
 export const nextStep = (line) =>
   siteOf(line)
     ? 'Make changes at the site from which it is copied.'
-    : (checkOf(line) && CHECKED_STEPS[line.reason]) || REASONS[line.reason]?.[2];
+    : (checkOf(line) && CHECKED_STEPS[line.reason]) || REASONS[reasonOf(line)]?.[2];
 
-/** @type {(line: {reason: string}) => Judgement} */
-export function stateOf({ reason }) {
+/** @type {(line: Reasoned) => Judgement} */
+export function stateOf(line) {
+  const reason = reasonOf(line);
   const [text, level] = REASONS[reason] ?? [reason, 'off'];
   return { text, level };
 }
 
-/** @param {{status?: string}} instance */
-export const statusOf = ({ status = '' }) => stateOf({ reason: status === 'up' ? 'serving' : status });
+/** @param {Partial<Instance>} instance */
+export const statusOf = ({ status = '', overrides }) =>
+  stateOf({ reason: status === 'up' ? 'serving' : status, registered: true, overrides });
 
 /**
  * Whether an event is from the day before a time.
@@ -74,14 +88,14 @@ export const statusOf = ({ status = '' }) => stateOf({ reason: status === 'up' ?
 export const isRecent = ({ time }, at = now()) => at - Date.parse(time) < DAY_MILLIS;
 
 /**
- * Whether an instance ended without a request within a day, and has not returned.
+ * Whether an instance ended without a request within a day, and has not returned. Maintenance may account for that.
  * @param {Explanation} line
  */
 export const isLost = (line, at = now()) =>
-  !line.registered && stateOf(line).level === 'bad' && (!line.event || isRecent(line.event, at));
+  !line.registered && REASONS[line.reason]?.[1] === 'bad' && (!line.event || isRecent(line.event, at));
 
 /** @param {Explanation} line */
-export const rankOf = ({ reason }) => ORDER.indexOf(reason);
+export const rankOf = (line) => ORDER.indexOf(reasonOf(line));
 
 /**
  * Returns the explanations with trouble first, then by id.

@@ -43,7 +43,7 @@ function aboutServices({ value, error }) {
   if (!value) {
     return { level: 'off', text: 'Reading the services.' };
   }
-  const { total, down, degraded } = value.services;
+  const { total, down, degraded, maintenance } = value.services;
   /** @param {number} amount */
   const are = (amount) => count(amount, 'service is', 'services are');
   const held = value.held ? ` ${count(value.held, 'instance is', 'instances are')} held.` : '';
@@ -52,6 +52,10 @@ function aboutServices({ value, error }) {
       ? `${are(down)} down${degraded ? `, ${number(degraded)} degraded` : ''}.`
       : `${are(degraded)} degraded.`;
     return { level: down ? 'bad' : 'warn', text: text + held, href: link(['services']), kind: 'services' };
+  }
+  if (maintenance) {
+    const others = total > maintenance ? ' The others are healthy.' : '';
+    return { level: 'ok', text: `${are(maintenance)} in maintenance.${others}` };
   }
   return { level: 'ok', text: total ? `${total > 1 ? 'All ' : ''}${are(total)} healthy.` : 'No service is listed.' };
 }

@@ -24,7 +24,8 @@ const problemsOf = ({ failingChecks, idleChecks }) => failingChecks + idleChecks
  * The parts of an explanation that follow the status.
  * @param {Explanation} line
  */
-const reasonOf = (line) => line.registered && checkOf(line) && line.explanation.split('; ').slice(1).join('; ');
+const reasonOf = (line) =>
+  line.registered && !line.overrides?.maintenance && checkOf(line) && line.explanation.split('; ').slice(1).join('; ');
 
 /** @param {Route} route */
 export async function load(route) {

@@ -19,6 +19,7 @@ const TYPES = [
   ['instance-expired,instance-fenced,loss-acknowledged,lease-held,keeper-lost', 'Lost and fenced instances'],
   [INSTANCE_EVENTS, 'All changes of instances'],
   ['cluster-created,leader-changed,clock-jump,feature-level-raised,quota-changed,restored,node-report', 'Leader and nodes'],
+  ['maintenance-started,maintenance-ended', 'Maintenance'],
   [KEEPER_EVENTS, 'Keepers and applications'],
   ['keyspace-created,keyset-issued,keys-returned,keysets-skipped,keyspace-resumed', 'Keyspaces'],
   ['access-changed', 'Access'],

@@ -7,16 +7,21 @@ import { count, hostAndPort, hostOf, instanceName, portion } from '../base/text.
 import { listHosts, listLosses } from '../data/fleet.js';
 import { listInstances } from '../data/instance-list.js';
 import { stateOf, statusOf } from '../data/reasons.js';
-import { Card, Empty, Total } from '../parts/blocks.js';
+import { Card, Empty, Facts, Total } from '../parts/blocks.js';
+import { CONDITION, SERVING } from '../parts/fleet-columns.js';
 import { Badge, InstanceLink, Link, Time } from '../parts/inline.js';
-import { ACKNOWLEDGED, Acknowledge, lastLossOf } from '../parts/losses.js';
+import { ACKNOWLEDGED, Acknowledge, isAcknowledged, lastLossOf } from '../parts/losses.js';
+import { MaintenanceNotice } from '../parts/maintenance.js';
+import { StartMaintenance } from '../parts/maintenance-actions.js';
 import { Table, textColumn } from '../parts/table.js';
-/** @import { Column, Counts, Instance, Judgement, Key, Loss, Route, View } from '../types.js' */
+/** @import { Column, Counts, Host, Instance, Judgement, Key, Loss, Route, View } from '../types.js' */
 
 /** @param {Route} route */
 export const title = ({ parameters: { host } }) => hostOf(host);
 
 export const parents = () => [{ to: ['hosts'], text: 'Hosts' }];
+
+export const showsContext = true;
 
 /** @param {Route} route */
 export async function load(route) {
@@ -64,11 +69,11 @@ const instanceColumns = (counts) => [
 /** @type {Column<Loss>[]} */
 const LOSS_COLUMNS = [
   NAME,
-  { title: 'State', style: 'state', cell: (loss) => Badge(loss.acknowledged ? ACKNOWLEDGED : stateOf(loss)) },
+  { title: 'State', style: 'state', cell: (loss) => Badge(isAcknowledged(loss) ? ACKNOWLEDGED : stateOf(loss)) },
   { title: 'Lost', value: ({ time }) => time, cell: ({ time }) => Time({ at: time }) },
   textColumn('Version', ({ version }) => version),
   { ...textColumn('Cause', ({ cause }) => cause), style: 'why' },
-  textColumn('Acknowledged by', ({ acknowledgedBy }) => acknowledgedBy),
+  textColumn('Acknowledged by', (loss) => (isAcknowledged(loss) ? loss.acknowledgedBy : '')),
 ];
 
 /** @param {Awaited<ReturnType<typeof load>>} data */
@@ -94,8 +99,22 @@ function Lost({ host, counts, lost: { losses, total, permitted, revision } }) {
   <//>`;
 }
 
+/** @param {{host: string, counts?: Host, mayChange: boolean}} props */
+const Headline = ({ host, counts, mayChange }) =>
+  counts?.maintenance
+    ? MaintenanceNotice({ maintenance: counts.maintenance, mayChange })
+    : html`<div class="card headline">
+      ${Facts({
+        facts: [
+          ['State now', counts ? CONDITION.cell(counts) : 'not known'],
+          ['Serving', counts && SERVING.cell(counts)],
+        ],
+      })}
+      ${StartMaintenance({ scope: { host }, mayChange })}
+    </div>`;
+
 /** @type {View<typeof load>} */
-export function view(data) {
+export function view(data, route, { fleet }) {
   const {
     host,
     counts,
@@ -104,6 +123,7 @@ export function view(data) {
   } = data;
   const rows = sortedBy(items, ({ status }) => (status === 'up' ? 1 : 0), instanceName);
   return html`
+    ${Headline({ host, counts, mayChange: fleet.value?.mayOperate !== false })}
     ${
       counts &&
       html`<div class="totals">

@@ -13,7 +13,9 @@ import { Action } from '../parts/dialog.js';
 import { EventTable } from '../parts/event-table.js';
 import { Badge, Chips, HostLink, Link, Literal, Time } from '../parts/inline.js';
 import { InstanceActions, editEntry, isChangeable, isReserved, removeEntry } from '../parts/instance-actions.js';
-import { Acknowledge } from '../parts/losses.js';
+import { Acknowledge, isAcknowledged } from '../parts/losses.js';
+import { MaintenanceNotice } from '../parts/maintenance.js';
+import { StartMaintenance } from '../parts/maintenance-actions.js';
 /** @import { Change } from '../parts/dialog.js' */
 /** @import { Endpoint, Explanation, Route, Service, View } from '../types.js' */
 
@@ -97,13 +99,20 @@ function Metadata({ line, summary }) {
 }
 
 /** @type {View<typeof load>} */
-export function view({ key, lines: [line, ...older], log, summary, loss, isLossUnknown, revision }) {
-  const hint = loss?.acknowledged
-    ? `Acknowledged by ${loss.acknowledgedBy}.`
-    : nextStep(line) && `Next: ${nextStep(line)}`;
+export function view({ key, lines: [newest, ...older], log, summary, loss, isLossUnknown, revision }) {
+  const line = { ...newest, inMaintenance: loss?.inMaintenance };
+  const hint =
+    loss && isAcknowledged(loss)
+      ? `Acknowledged by ${loss.acknowledgedBy}.`
+      : nextStep(line) && `Next: ${nextStep(line)}`;
+  // That of an instance that has left may be over. That of a host or a service is ended on its page.
+  const maintenance = line.registered ? line.maintenance : undefined;
+  const mayChange = Boolean(summary?.mayChange);
   return html`
+    ${MaintenanceNotice({ maintenance, mayChange: maintenance?.id ? mayChange : undefined })}
     <${Card}><${Verdict} line=${line} hint=${hint}>
       ${InstanceActions({ instance: line, summary })}
+      ${isChangeable(line) && !maintenance && StartMaintenance({ scope: key, mayChange })}
       ${loss && !loss.acknowledged && Acknowledge({ filter: key, subject: key.id, lost: 1, revision, permitted: Number(loss.mayChange) })}
     <//>
       ${isLossUnknown && html`<p class="card-foot">The service has too many losses to show whether this one is acknowledged.</p>`}

@@ -39,7 +39,7 @@ export const filters = () => html`<${Field} label="Search keepers" name="name" /
 
 /** @param {Keeper} keeper */
 function state(keeper) {
-  if (!keeper.registered) {
+  if (!keeper.registered && !keeper.maintenance) {
     return html`${Badge(stateOf(keeper))}<span
       class="hint">Next: start the keeper on this host. Its units may still run.</span>`;
   }
@@ -58,7 +58,7 @@ const unitList = ({ givenUp, units, isComplete }) => html`<span class="units">
   )}
   ${units.map(
     (unit) => html`<${Level}
-    level=${statusOf(unit).level}>${InstanceLink(unit)} ${unit.status !== 'up' && unit.status}<//>`,
+    level=${unit.status === 'draining' ? 'planned' : statusOf(unit).level}>${InstanceLink(unit)} ${unit.status !== 'up' && unit.status}<//>`,
   )}
   ${!isComplete && html`<span class="quiet">Units without a recent event are missing.</span>`}
 </span>`;

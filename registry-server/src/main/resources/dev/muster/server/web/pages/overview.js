@@ -10,17 +10,21 @@ import { StripLegend } from '../charts/strip.js';
 import { attempt } from '../data/api.js';
 import { listHosts, listServices, summarize } from '../data/fleet.js';
 import { leaderEvents } from '../data/leader-changes.js';
+import { listMaintenance } from '../data/maintenance.js';
 import { Card, Empty, Total } from '../parts/blocks.js';
 import { CONDITION, SERVICE, SERVING, SEVERITIES, STRIPS, serviceName, troubleOf } from '../parts/fleet-columns.js';
 import { NamespaceSelect } from '../parts/fleet-list.js';
 import { HostLink, Level, Link, Literal } from '../parts/inline.js';
 import { LossRow, lastLossOf } from '../parts/losses.js';
+import { MaintenanceRow } from '../parts/maintenance.js';
 import { Table } from '../parts/table.js';
 /** @import { Host, Listing, Page, Route, Summary, View } from '../types.js' */
 
 const SHOWN_SERVICES = 11;
 const SHOWN_HOSTS = 12;
 const OPEN_CAUSES = 4;
+const OPEN_MAINTENANCE = 4;
+const LISTED_MAINTENANCE = 100;
 
 const COLUMNS = [SERVICE, CONDITION, SERVING, STRIPS[0]];
 
@@ -30,22 +34,27 @@ export const showsContext = true;
 
 /** @param {Route} route */
 export async function load({ parameters: { namespace } }) {
-  const [own, services, hosts, changes] = await Promise.all([
+  const [own, services, hosts, changes, plans] = await Promise.all([
     // The context has the totals of all namespaces.
     namespace ? summarize(namespace) : undefined,
     listServices({ namespace, pageSize: SHOWN_SERVICES, stripSeconds: 3_600 }),
     listHosts({ namespace, pageSize: SHOWN_HOSTS }),
     attempt(leaderEvents()),
+    // Nodes of older releases do not know the call.
+    attempt(listMaintenance(LISTED_MAINTENANCE)),
   ]);
-  return { own, services, hosts, changes };
+  return { own, services, hosts, changes, plans: plans.value };
 }
 
 /** @type {Page['filters']} */
 export const filters = (route, context) => NamespaceSelect(context);
 
+/** @param {number} amount */
+const planned = (amount) => (amount ? `, ${number(amount)} in maintenance` : '');
+
 /** @type {(summary: Summary, namespace: string) => unknown} */
 function totals(summary, namespace) {
-  const { services, hosts, instances, serving, held, lost, checks, failingChecks, idleChecks } = summary;
+  const { services, hosts, instances, serving, held, inMaintenance, lost, checks, failingChecks, idleChecks } = summary;
   /** @type {(page: string, show?: string) => string} */
   const to = (page, show) => link([page], { namespace, show });
   /** @type {Parameters<typeof Total>[0][]} */
@@ -54,21 +63,22 @@ function totals(summary, namespace) {
       name: 'services',
       label: 'Services',
       value: services.total,
-      detail: `${number(services.healthy)} healthy`,
+      detail: `${number(services.healthy)} healthy${planned(services.maintenance)}`,
       href: to('services'),
     },
     {
       name: 'instances',
       label: 'Instances',
       value: instances,
-      detail: `${number(serving)} serving${held ? `, ${number(held)} held` : ''}`,
+      detail: `${number(serving)} serving${held ? `, ${number(held)} held` : ''}${planned(inMaintenance)}`,
       href: to('services'),
     },
     {
       name: 'hosts',
       label: 'Hosts',
       value: hosts.total,
-      detail: hosts.down ? `${number(hosts.down)} down` : `${number(hosts.healthy)} healthy`,
+      detail:
+        (hosts.down ? `${number(hosts.down)} down` : `${number(hosts.healthy)} healthy`) + planned(hosts.maintenance),
       href: to('hosts'),
     },
     {
@@ -122,6 +132,27 @@ function losses({ groups, groupsTotal, revision }, namespace) {
   );
 }
 
+/** @type {(plans: Awaited<ReturnType<typeof listMaintenance>>, namespace: string) => unknown} */
+function maintenance({ entries, nextPageToken }, namespace) {
+  const rows = entries
+    .filter(({ maintenance: scope }) => !namespace || scope.host || scope.namespace === namespace)
+    .map(MaintenanceRow);
+  return (
+    rows.length > 0 &&
+    html`<${Card} title="In maintenance">
+    <ul>${rows.slice(0, OPEN_MAINTENANCE)}</ul>
+    ${
+      rows.length > OPEN_MAINTENANCE &&
+      html`<details>
+      <summary>${number(rows.length - OPEN_MAINTENANCE)} more</summary>
+      <ul>${rows.slice(OPEN_MAINTENANCE)}</ul>
+    </details>`
+    }
+    ${nextPageToken && html`<p class="card-foot">This list is cut. <code>muster maintenance ls</code> has all.</p>`}
+  <//>`
+  );
+}
+
 /** @type {(summary: Summary, hosts: Host[]) => unknown} */
 function silence({ held }, hosts) {
   const silent = hosts.filter((host) => host.held);
@@ -143,12 +174,12 @@ function silence({ held }, hosts) {
 /** @param {Host} host */
 const tile = (host) =>
   html`<a key=${host.host} class="tile ${SEVERITIES[host.condition]}" href=${link(['hosts'], { host: host.host })}
-  title=${`${host.host}: ${troubleOf(host) || 'healthy'}`}>
+  title=${`${host.host}: ${troubleOf(host) || host.condition}`}>
   <${Level} level=${SEVERITIES[host.condition]}><${Literal} text=${host.host} /><//>${Meter(host)}
 </a>`;
 
 /** @type {View<typeof load>} */
-export function view({ own, services, hosts, changes }, { parameters: { namespace } }, { fleet, cluster }) {
+export function view({ own, services, hosts, changes, plans }, { parameters: { namespace } }, { fleet, cluster }) {
   const summary = own ?? (fleet.error && !cluster.error ? undefined : fleet.value);
   /** @type {(page: string, shown: number, listing: Listing) => unknown} */
   const all = (
@@ -163,6 +194,7 @@ export function view({ own, services, hosts, changes }, { parameters: { namespac
       <div class="stack">
         ${summary && silence(summary, hosts.hosts)}
         ${summary && losses(summary, namespace)}
+        ${plans && maintenance(plans, namespace)}
         <${Card} title="Services" tools=${all('services', SHOWN_SERVICES, services)}>
           ${
             services.total

@@ -14,7 +14,9 @@ import { Choice } from '../parts/field.js';
 import { CONDITION, SERVING, nameChips, serviceName } from '../parts/fleet-columns.js';
 import { Badge, Chips, HostLink, Level, Link, Literal, Time } from '../parts/inline.js';
 import { InstanceActions, isChangeable } from '../parts/instance-actions.js';
-import { ACKNOWLEDGED, Acknowledge } from '../parts/losses.js';
+import { ACKNOWLEDGED, Acknowledge, isAcknowledged } from '../parts/losses.js';
+import { MaintenanceNotice } from '../parts/maintenance.js';
+import { StartMaintenance } from '../parts/maintenance-actions.js';
 import { MomentForm, showMoment, timeOf } from '../parts/moment-form.js';
 import { Table, textColumn } from '../parts/table.js';
 /** @import { Column, Explanation, Judgement, Loss, Route, Service, View } from '../types.js' */
@@ -113,8 +115,11 @@ const COLUMNS = [
 
 /** @param {{lines: Explanation[], losses: Loss[], summary?: Service, at?: string}} props */
 function Instances({ lines, losses, summary, at }) {
-  const acknowledged = new Set(at ? [] : losses.filter((loss) => loss.acknowledged).map(({ id }) => id));
-  const rows = byTrouble(lines).map((line) => ({
+  /** @param {(loss: Loss) => boolean} isWanted */
+  const idsOf = (isWanted) => new Set(at ? [] : losses.filter(isWanted).map(({ id }) => id));
+  const acknowledged = idsOf(isAcknowledged);
+  const excused = idsOf(({ inMaintenance }) => inMaintenance);
+  const rows = byTrouble(lines.map((line) => ({ ...line, inMaintenance: excused.has(line.id) }))).map((line) => ({
     ...line,
     state: !line.registered && acknowledged.has(line.id) ? ACKNOWLEDGED : stateOf(line),
   }));
@@ -159,7 +164,10 @@ function Headline({ summary, revision }) {
         ['Zones', nameChips(zones, zonesTotal, zones.length)],
       ],
     })}
-    ${Acknowledge({ filter: { namespace, service }, subject: serviceName(summary), ...losses })}
+    <div class="tools">
+      ${Acknowledge({ filter: { namespace, service }, subject: serviceName(summary), ...losses })}
+      ${!summary.maintenance && StartMaintenance({ scope: { namespace, service }, mayChange })}
+    </div>
   </div>`;
 }
 
@@ -173,6 +181,7 @@ export function view({ name, lines, summary, revision, lost, history }, { parame
   const tools = html`<${Link} to=${['events']} parameters=${name} text="Events of this service" />
     <${Choice} label="Period" name="seconds" options=${RANGES} />`;
   return html`
+    ${summary && MaintenanceNotice(summary)}
     ${summary && Headline({ summary, revision })}
     <${Card} title="History" tools=${tools}>
       <${ErrorMessage} error=${history.error} />

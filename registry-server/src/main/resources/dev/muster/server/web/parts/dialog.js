@@ -19,6 +19,11 @@ import { Literal } from './inline.js';
  * @property {(form: FormData) => Promise<string>} run makes the change, and returns a sentence about its result
  */
 
+/**
+ * A change whose question needs data that the page does not have.
+ * @typedef {{title: string, prepare: () => Promise<Omit<Change, 'title'>>}} PreparedChange
+ */
+
 const MESSAGE_MILLIS = 8_000;
 
 /** @param {string} text */
@@ -34,7 +39,7 @@ function announce(text) {
  */
 const undecided = new Set();
 
-/** @type {(change: Change, error: Failure) => string} */
+/** @type {(change: {title: string}, error: Failure) => string} */
 function verdict({ title }, { isRefusal, progress }) {
   if (isRefusal && undecided.has(title)) {
     return `${progress ? `${progress} Then this` : 'This'} attempt was refused. An earlier one may still take effect, or already has.`;
@@ -50,7 +55,7 @@ function verdict({ title }, { isRefusal, progress }) {
 
 /**
  * A failure that offers no second attempt: the first one may have worked, at least in part.
- * @param {{change: Change, dialog: HTMLDialogElement, error: Failure}} props
+ * @param {{change: {title: string}, dialog: HTMLDialogElement, error: Failure}} props
  */
 const Report = ({ change, dialog, error }) => html`<form>
   <h2><${Literal} text=${change.title} /></h2>
@@ -99,7 +104,7 @@ class Question extends Component {
   }
 }
 
-/** @type {(content: typeof Question | typeof Report, props: {change: Change, error?: Failure}) => void} */
+/** @type {(content: typeof Question | typeof Report, props: {change: Change | PreparedChange, error?: Failure}) => void} */
 function show(content, props) {
   const dialog = document.body.appendChild(document.createElement('dialog'));
   const close = () => dialog.close();
@@ -114,15 +119,30 @@ function show(content, props) {
   dialog.showModal();
 }
 
+/** @param {PreparedChange} change */
+async function prepareAndAsk(change) {
+  const page = location.hash;
+  const { value, error } = await attempt(change.prepare());
+  // The user may have left, or clicked twice.
+  if (location.hash !== page || document.querySelector('dialog[open]')) {
+    return;
+  }
+  if (error) {
+    show(Report, { change, error: Object.assign(error, { isRefusal: true }) });
+  } else {
+    show(Question, { change: { title: change.title, ...value } });
+  }
+}
+
 /**
  * A button for a change. `missing` names a permission that it needs and the user does not have. `obstacle` is another reason
  * why it cannot work.
- * @param {{label: string, change: Change, missing?: string | false, obstacle?: string}} props
+ * @param {{label: string, change: Change | PreparedChange, missing?: string | false, obstacle?: string}} props
  */
 export const Action = ({ label, change, missing, obstacle }) => html`<button
   type="button"
-  class=${change.isDangerous ? 'danger' : undefined}
+  class=${'isDangerous' in change && change.isDangerous ? 'danger' : undefined}
   disabled=${Boolean(missing || obstacle)}
   title=${missing ? `You need the permission ${missing}.` : obstacle}
-  onClick=${() => show(Question, { change })}
+  onClick=${() => ('prepare' in change ? prepareAndAsk(change) : show(Question, { change }))}
 >${label}</button>`;

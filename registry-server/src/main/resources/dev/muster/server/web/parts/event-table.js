@@ -2,8 +2,10 @@
 import { html } from '../base/html.js';
 import { words, zonedTime } from '../base/text.js';
 import { INCIDENTS, withoutMarker } from '../data/incidents.js';
+import { subjectOf } from '../data/maintenance.js';
 import { Empty } from './blocks.js';
 import { InstanceLink, Level, Link, Literal } from './inline.js';
+import { ScopeLink } from './maintenance.js';
 import { Table } from './table.js';
 import { Update } from './update.js';
 /** @import { Column, LogEvent } from '../types.js' */
@@ -26,24 +28,31 @@ const WARNING = [
 const isUpdate = ({ type }) => type === 'instance-updated';
 
 /** @param {LogEvent} event */
-function severityOf({ type, kind, status }) {
+function severityOf({ type, kind, status, maintenance }) {
+  // An event does not say whether a drain comes from maintenance. Either way somebody wants it.
+  if (maintenance || status === 'draining') {
+    return 'planned';
+  }
   if (BAD.includes(kind || type) || status === 'down') {
     return 'bad';
   }
-  if (WARNING.includes(kind || type) || status === 'draining') {
+  if (WARNING.includes(kind || type)) {
     return 'warn';
   }
   return status === 'up' ? 'ok' : 'off';
 }
 
 /**
- * What the event is about: an instance, numbers of a keyspace, or nothing.
+ * What the event is about: an instance, the scope of maintenance, numbers of a keyspace, or nothing.
  * @param {LogEvent} event
  */
 function about(event) {
-  const { service, keyspace, first, last } = event;
+  const { service, keyspace, first, last, maintenance } = event;
   if (service) {
     return InstanceLink(event);
+  }
+  if (maintenance) {
+    return ScopeLink(maintenance);
   }
   return keyspace && Link({ to: ['keyspaces', keyspace], text: first ? `${keyspace} ${first} to ${last}` : keyspace });
 }
@@ -62,6 +71,17 @@ const nameOf = (event) =>
  */
 const causeOf = ({ type, cause }) => (type.endsWith(`-${cause}`) ? '' : withoutMarker(cause));
 
+/**
+ * What the cause does not say about maintenance.
+ * @param {LogEvent} event
+ */
+function remarkOf({ type, maintenance }) {
+  if (type === 'maintenance-started') {
+    return maintenance?.end && `until ${zonedTime(maintenance.end)}`;
+  }
+  return maintenance && type !== 'maintenance-ended' && `during the maintenance of ${subjectOf(maintenance)}`;
+}
+
 /** @param {{events: LogEvent[], isOfOneInstance?: boolean}} props */
 export function EventTable({ events, isOfOneInstance }) {
   const open = events.filter(isUpdate).slice(0, OPEN_UPDATES);
@@ -78,7 +98,7 @@ export function EventTable({ events, isOfOneInstance }) {
       title: 'Details',
       style: 'why',
       cell: (event) => [
-        Literal({ text: causeOf(event) }),
+        Literal({ text: [causeOf(event), remarkOf(event)].filter(Boolean).join(', ') }),
         isUpdate(event) && html`<${Update} event=${event} isOpen=${open.includes(event)} />`,
       ],
     },

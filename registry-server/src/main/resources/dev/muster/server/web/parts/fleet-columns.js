@@ -7,7 +7,7 @@ import { Badge, Chips, ServiceLink } from './inline.js';
 /** @import { Column, Condition, Counts, Judged, Names, Service, ServiceName, Severity } from '../types.js' */
 
 /** @type {Record<Condition, Severity>} */
-export const SEVERITIES = { down: 'bad', degraded: 'warn', healthy: 'ok' };
+export const SEVERITIES = { down: 'bad', degraded: 'warn', maintenance: 'planned', healthy: 'ok' };
 
 /** The durations of the two strips of a service, in seconds. */
 export const HOUR_AND_DAY = '3600,86400';
@@ -16,14 +16,25 @@ export const HOUR_AND_DAY = '3600,86400';
  * "2 lost, 1 draining". Empty if all is well.
  * @param {Counts} counts
  */
-export const troubleOf = ({ lost, down, held, draining, starting, zeroWeight, failingChecks, idleChecks }) =>
+export const troubleOf = ({
+  lost,
+  down,
+  held,
+  draining,
+  inMaintenance = 0,
+  starting,
+  zeroWeight,
+  failingChecks,
+  idleChecks,
+}) =>
   [
-    ...Object.entries({ lost, down, held, draining, starting }).map(
+    ...Object.entries({ lost, down, held, draining: draining - inMaintenance, starting }).map(
       ([word, amount]) => amount && `${number(amount)} ${word}`,
     ),
     zeroWeight && `${number(zeroWeight)} with weight 0`,
     failingChecks && count(failingChecks, 'check fails', 'checks fail'),
     idleChecks && `${count(idleChecks, 'check')} not run`,
+    inMaintenance && `${number(inMaintenance)} in maintenance`,
   ]
     .filter(Boolean)
     .join(', ');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The filters and the frame that the lists of services, hosts and checks share. */
 import { html } from '../base/html.js';
-import { TROUBLE } from '../base/route.js';
+import { TROUBLE, currentRoute } from '../base/route.js';
 import { number, portion } from '../base/text.js';
 import { Card, Empty } from './blocks.js';
 import { Choice, Field, Select } from './field.js';
@@ -61,6 +61,9 @@ export function FleetList({
     [TROUBLE, `Trouble ${number(matching.down + matching.degraded)}`],
     ['down', `Down ${number(matching.down)}`],
     ['degraded', `Degraded ${number(matching.degraded)}`],
+    ...(matching.maintenance || currentRoute().parameters.show === 'maintenance'
+      ? [['maintenance', `Maintenance ${number(matching.maintenance)}`]]
+      : []),
     ['healthy', `Healthy ${number(matching.healthy)}`],
   ];
   return html`<${Card}>

@@ -2,6 +2,7 @@
 /** The changes of an instance. Each names the incarnation, so it cannot affect a process that has registered in the meantime. */
 import { html } from '../base/html.js';
 import { ApiError, path, write } from '../data/api.js';
+import { levelObstacle } from '../data/feature-level.js';
 import { isLock } from '../data/instance-list.js';
 import { checkOf } from '../data/reasons.js';
 import { siteOf } from '../data/sites.js';
@@ -17,9 +18,59 @@ function explainConflict(error) {
   throw error.status === 409 ? new ApiError(409, { message }) : error;
 }
 
-/** @type {(instance: Explanation, values: object) => Promise<unknown>} */
-const update = ({ namespace, service, id, incarnation }, values) =>
-  write('PATCH', path`v1/services/${service}/${id}`, { namespace, incarnation, ...values }).catch(explainConflict);
+/**
+ * With the expected revision the update counts as that of an operator, so it stays when the process registers again.
+ * @type {(instance: Explanation, values: object) => Promise<unknown>}
+ */
+const update = ({ namespace, service, id, incarnation, modifyRevision }, values) =>
+  write('PATCH', path`v1/services/${service}/${id}`, {
+    namespace,
+    incarnation,
+    expectedModifyRevision: modifyRevision,
+    ...values,
+  }).catch(explainConflict);
+
+/** @param {Explanation} instance */
+const ownStatusOf = ({ status, overrides }) => overrides?.ownStatus ?? status;
+
+/**
+ * Whether it would drain without maintenance, too.
+ * @param {Explanation} instance
+ */
+const isDrained = (instance) => instance.overrides?.drainedBy !== undefined || ownStatusOf(instance) === 'draining';
+
+/**
+ * The end of a drain must not make a failing instance serve.
+ * @param {Explanation} instance
+ */
+function statusAfterDrain(instance) {
+  if (checkOf(instance)) {
+    return 'starting';
+  }
+  return ownStatusOf(instance) === 'draining' ? 'up' : ownStatusOf(instance);
+}
+
+/** @param {Explanation} instance */
+function prospect(instance) {
+  if (instance.overrides?.maintenance) {
+    return 'It gets no calls before its maintenance ends.';
+  }
+  if (checkOf(instance)) {
+    return 'It gets calls again when its check passes.';
+  }
+  const status = statusAfterDrain(instance);
+  return status === 'up' ? 'It gets calls again.' : `Its own status is ${status}, so it gets no calls yet.`;
+}
+
+/**
+ * A check finds the status again that a drain hides. Under a lease the registry keeps it, from feature level 5 on.
+ * @param {Explanation} instance
+ */
+function undoing(instance) {
+  const isKept = checkOf(instance) || (instance.lease && !levelObstacle(5));
+  const status = ownStatusOf(instance);
+  return isKept || status === 'up' ? 'You can undo this.' : `If you undo this, it is up, and no longer ${status}.`;
+}
 
 /** @type {(instance: Explanation, isLast?: boolean) => string} */
 const warning = ({ service }, isLast) => (isLast ? `It is the last instance of ${service} that gets calls. ` : '');
@@ -27,7 +78,7 @@ const warning = ({ service }, isLast) => (isLast ? `It is the last instance of $
 /** @type {(instance: Explanation, isLast?: boolean) => Change} */
 const drain = (instance, isLast) => ({
   title: `Drain ${instance.id}?`,
-  text: `${warning(instance, isLast)}It gets no new calls, but keeps running. You can undo this.`,
+  text: `${warning(instance, isLast)}It gets no new calls, but keeps running. ${undoing(instance)}`,
   confirm: 'Drain',
   run: () => update(instance, { status: 'draining' }).then(() => `${instance.id} is draining.`),
 });
@@ -35,10 +86,10 @@ const drain = (instance, isLast) => ({
 /** @type {(instance: Explanation) => Change} */
 const resume = (instance) => ({
   title: `Undo the draining of ${instance.id}?`,
-  text: checkOf(instance) ? 'It gets calls again when its check passes.' : 'It gets calls again.',
+  text: prospect(instance),
   confirm: 'Undo draining',
   run: () =>
-    update(instance, { status: checkOf(instance) ? 'starting' : 'up' }).then(() => `${instance.id} no longer drains.`),
+    update(instance, { status: statusAfterDrain(instance) }).then(() => `The drain of ${instance.id} has ended.`),
 });
 
 /** @type {(instance: Explanation, isLast?: boolean) => Change} */
@@ -81,15 +132,14 @@ export const isReserved = (name) => name.startsWith('muster.');
  * @type {(instance: Explanation, name: string, value?: string) => Promise<string>}
  */
 const setEntry = (instance, name, value) =>
-  update(instance, {
-    metadata: { ...instance.metadata, [name]: value },
-    expectedModifyRevision: instance.modifyRevision,
-  }).then(() => `The metadata of ${instance.id} has changed.`);
+  update(instance, { metadata: { ...instance.metadata, [name]: value } }).then(
+    () => `The metadata of ${instance.id} has changed.`,
+  );
 
 /** @type {(instance: Explanation, name?: string) => Change} */
 export const editEntry = (instance, name) => ({
   title: `Metadata of ${instance.id}`,
-  text: 'The other entries stay. A new registration of the instance replaces all of them.',
+  text: 'The other entries stay. A new process of the instance replaces all of them.',
   confirm: 'Save',
   fields: html`<label>Name <input name="name" required autocomplete="off" readonly=${Boolean(name)}
     defaultValue=${name} /></label>
@@ -128,8 +178,8 @@ export function InstanceActions({ instance, summary }) {
   return (
     isChangeable(instance) &&
     html`<span class="tools" role="group" aria-label=${instance.id}>
-    ${instance.status === 'draining' && Action({ label: 'Undo draining', missing, change: resume(instance) })}
-    ${instance.status === 'up' && Action({ label: 'Drain', missing, change: drain(instance, isLast) })}
+    ${isDrained(instance) && Action({ label: 'Undo draining', missing, change: resume(instance) })}
+    ${!isDrained(instance) && Action({ label: 'Drain', missing, change: drain(instance, isLast) })}
     ${Action({ label: 'Set weight', missing, change: reweigh(instance, isLast) })}
     ${Action({ label: 'Deregister', missing, change: deregister(instance, isLast) })}
   </span>`

@@ -7,10 +7,16 @@ import { acknowledge, acknowledgedText } from '../data/fleet.js';
 import { Action } from './dialog.js';
 import { serviceName } from './fleet-columns.js';
 import { HostLink, Level, Literal, ServiceLink, Time } from './inline.js';
-/** @import { Counts, Judgement, LossGroup, Query } from '../types.js' */
+/** @import { Counts, Judgement, Loss, LossGroup, Query } from '../types.js' */
 
 /** @type {Judgement} */
 export const ACKNOWLEDGED = { level: 'off', text: 'acknowledged' };
+
+/**
+ * Losses in maintenance are acknowledged too, but nobody has done that.
+ * @param {Loss} loss
+ */
+export const isAcknowledged = ({ acknowledged, inMaintenance }) => acknowledged && !inMaintenance;
 
 /** @param {Counts} counts */
 export const lastLossOf = ({ lastLoss }) => (lastLoss ? `the last one ${ago(lastLoss)}` : 'within a day');
