@@ -114,10 +114,10 @@ public final class Limits {
     public static final long MAX_MAINTENANCE_MILLIS = 366 * 86_400_000L;
 
     /** Maximum number of instances that one command changes for maintenance. This limits the command to a few milliseconds. */
-    public static final int MAX_MAINTENANCE_CHANGES = 250;
+    public static final int MAX_MAINTENANCE_CHANGES = 50;
 
     /** Maximum number of instances that it examines. */
-    public static final int MAX_MAINTENANCE_CANDIDATES = 5_000;
+    public static final int MAX_MAINTENANCE_CANDIDATES = 2_000;
 
     /** Maximum number of leases in one keep-alive. */
     public static final int MAX_LEASES_PER_KEEP_ALIVE = 10_000;

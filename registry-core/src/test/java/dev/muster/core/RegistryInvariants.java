@@ -34,6 +34,7 @@ import dev.muster.v1.EventType;
 import dev.muster.v1.Instance;
 import dev.muster.v1.KeyStatus;
 import dev.muster.v1.Principal;
+import dev.muster.v1.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -126,6 +127,12 @@ public final class RegistryInvariants {
         require(
                 InstanceRecord.of(key, instance).encoded().equals(record.encoded()),
                 "has the deterministic encoding",
+                key);
+        require(!record.inMaintenance() || record.status() == Status.STATUS_DRAINING, "drains in maintenance", key);
+        require(
+                state.maintenance().firstPending() != null
+                        || record.inMaintenance() == (state.maintenance().covering(record) != null),
+                "is in maintenance exactly if one covers it",
                 key);
         require(service.tombstone(record.id()) == null, "has no tombstone", key);
         require(
@@ -269,6 +276,7 @@ public final class RegistryInvariants {
         long next = ring.firstSequence();
         long revision = 0;
         long time = 0;
+        boolean hadMaintenance = false;
         for (EventRecord kept : ring.from(0)) {
             Event event = kept.toEvent();
             requireEqual(event.getSequence(), next++, "event");
@@ -280,9 +288,10 @@ public final class RegistryInvariants {
             require(event.getTimeMillis() >= time, "times of events never fall", event);
             revision = event.getRevision();
             time = event.getTimeMillis();
+            hadMaintenance |= event.hasMaintenance();
         }
         requireEqual(ring.lastSequence(), next - 1, "last event");
-        if (state.locks().isEmpty()) {
+        if (state.locks().isEmpty() && !hadMaintenance) {
             requireEqual(state.revision(), revision, "revision of the newest event");
         }
         require(time <= state.clockMillis(), "the clock is at or after the newest event", time);

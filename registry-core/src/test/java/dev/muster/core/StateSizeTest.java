@@ -70,6 +70,22 @@ final class StateSizeTest {
     }
 
     @Test
+    void tombstonesWithOverrides() throws IOException {
+        apply("grant ttl=9000");
+        long lease = state.revision();
+        fill(i -> switch (i % 3) {
+            case 0 -> "register web/i" + i / 3 + " meta.k=" + i + LARGE + " lease=" + lease;
+            case 1 -> "update web/i" + i / 3 + " meta.k=v";
+            default -> "deregister web/i" + i / 3;
+        });
+    }
+
+    @Test
+    void timedMaintenance() throws IOException {
+        fill(i -> "maintain service=team/s" + i + " id=i" + i + " for=1h reason=ř" + "x".repeat(250));
+    }
+
+    @Test
     void sessionsWithAResultEach() throws IOException {
         fill(i -> i % 2 == 0 ? "open c" + i + "ř" : "grant ttl=9000 seq=1 session=" + state.revision());
     }

@@ -70,11 +70,12 @@ public final class Coverage {
     }
 
     private static Iterable<InstanceRecord> candidates(ServiceEntry service, Scope scope, InstanceName after) {
+        boolean isFirst = after.id().isEmpty();
         if (scope.id().isEmpty()) {
-            return after.equals(START) ? service.unordered() : service.unorderedAfter(after.id());
+            return isFirst ? service.unordered() : service.unorderedAfter(after.id());
         }
         InstanceRecord only = service.instance(scope.id());
-        return only == null || !after.equals(START) ? List.of() : List.of(only);
+        return only == null || !isFirst ? List.of() : List.of(only);
     }
 
     private static boolean visit(Iterable<InstanceRecord> instances, Predicate<InstanceRecord> visitor) {

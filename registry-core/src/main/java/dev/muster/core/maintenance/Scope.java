@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.maintenance;
 
+import java.util.TreeSet;
+import java.util.Set;
 import dev.muster.core.name.HostNames;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.MaintenanceScope;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -18,8 +19,6 @@ import java.util.List;
  */
 public record Scope(String host, ServiceName service, String id) implements Comparable<Scope> {
     private static final ServiceName NO_SERVICE = new ServiceName("", "");
-    private static final Comparator<Scope> ORDER =
-            Comparator.comparing(Scope::service).thenComparing(Scope::id).thenComparing(Scope::host);
 
     /** Precedes each valid scope. */
     public static final Scope LOWEST = new Scope("", NO_SERVICE, "");
@@ -39,12 +38,11 @@ public record Scope(String host, ServiceName service, String id) implements Comp
         List<Scope> scopes = new ArrayList<>();
         scopes.add(new Scope("", instance.service(), instance.id()));
         scopes.add(new Scope("", instance.service(), ""));
+        Set<Scope> ofHosts = new TreeSet<>();
         for (String host : hosts) {
-            Scope scope = ofHost(host);
-            if (!scopes.contains(scope)) {
-                scopes.add(scope);
-            }
+            ofHosts.add(ofHost(host));
         }
+        scopes.addAll(ofHosts);
         return scopes;
     }
 
@@ -63,7 +61,9 @@ public record Scope(String host, ServiceName service, String id) implements Comp
 
     @Override
     public int compareTo(Scope other) {
-        return ORDER.compare(this, other);
+        int order = service.compareTo(other.service);
+        order = order != 0 ? order : id.compareTo(other.id);
+        return order != 0 ? order : host.compareTo(other.host);
     }
 
     @Override
