@@ -10,10 +10,13 @@ import dev.muster.server.replica.Replicas;
 import dev.muster.server.replica.ScriptedReplica;
 import dev.muster.server.replica.SingleReplica;
 import dev.muster.server.task.FakeEventLoop;
+import dev.muster.v1.MaintenanceScope;
 import dev.muster.v1.Reason;
 import dev.muster.v1.RevokeLeaseRequest;
+import dev.muster.v1.StartMaintenanceRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 final class SweeperTest {
@@ -61,6 +64,28 @@ final class SweeperTest {
         loop.run();
 
         assertThat(real.state().catalog().instanceCount()).isZero();
+    }
+
+    @Test
+    void leaderEndsTimedMaintenanceWhenItIsDueAndThenSleeps() {
+        LongSupplier clock =
+                () -> 1_700_000_000_000L + Duration.ofNanos(loop.nanos()).toMillis();
+        ScriptedReplica timed = new ScriptedReplica(Replicas.withClock(clock));
+        Sweeper.start(timed, loop, clock);
+        Replicas.done(
+                timed,
+                Command.newBuilder()
+                        .setStartMaintenance(StartMaintenanceRequest.newBuilder()
+                                .setScope(MaintenanceScope.newBuilder().setHost("db1"))
+                                .setDurationMillis(10_000)));
+
+        loop.advance(Duration.ofSeconds(9));
+        assertThat(timed.submitted()).noneMatch(Command::hasAdvanceMaintenance);
+        loop.advance(Duration.ofSeconds(3));
+
+        assertThat(timed.state().maintenance().isEmpty()).isTrue();
+        assertThat(timed.submitted()).filteredOn(Command::hasAdvanceMaintenance).hasSize(1);
+        assertThat(loop.waitingTasks()).isZero();
     }
 
     private void endLeaseWith(int instances) {

@@ -15,6 +15,7 @@ import dev.muster.v1.InstanceKey;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.Result;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /** Replicas and commands for tests. */
@@ -38,15 +39,34 @@ public final class Replicas {
 
     /** Starts a leader whose cluster has this feature level. */
     public static SingleReplica atFeatureLevel(int featureLevel) {
-        return start(new Peer("node-1", "disk-1", "", ""), featureLevel, settings -> settings, Runnable::run);
+        return start(
+                new Peer("node-1", "disk-1", "", ""),
+                featureLevel,
+                settings -> settings,
+                () -> WALL_MILLIS,
+                Runnable::run);
+    }
+
+    /** Starts a leader that stamps commands by this clock. */
+    public static SingleReplica withClock(LongSupplier wallMillis) {
+        return start(
+                new Peer("node-1", "disk-1", "", ""),
+                Limits.FEATURE_LEVEL,
+                settings -> settings,
+                wallMillis,
+                Runnable::run);
     }
 
     public static SingleReplica start(Peer self, UnaryOperator<Settings.Builder> settings, Executor executor) {
-        return start(self, Limits.FEATURE_LEVEL, settings, executor);
+        return start(self, Limits.FEATURE_LEVEL, settings, () -> WALL_MILLIS, executor);
     }
 
     private static SingleReplica start(
-            Peer self, int featureLevel, UnaryOperator<Settings.Builder> settings, Executor executor) {
+            Peer self,
+            int featureLevel,
+            UnaryOperator<Settings.Builder> settings,
+            LongSupplier wallMillis,
+            Executor executor) {
         Genesis genesis = Genesis.newBuilder()
                 .setClusterId(CLUSTER)
                 .setEpochId(EPOCH)
@@ -54,7 +74,7 @@ public final class Replicas {
                 .setFeatureLevel(featureLevel)
                 .setSettings(settings.apply(Limits.defaultSettings().toBuilder()))
                 .build();
-        return SingleReplica.start(self, genesis, () -> WALL_MILLIS, executor);
+        return SingleReplica.start(self, genesis, wallMillis, executor);
     }
 
     public static Instance instance(String service, String id) {
