@@ -6,9 +6,6 @@ import dev.muster.config.SecretFile;
 import dev.muster.config.TokenFile;
 import dev.muster.tls.TlsFiles;
 import java.nio.file.Path;
-import java.util.Objects;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -26,16 +23,8 @@ public final class ConfiguredClient {
      * @throws InvalidConfigurationPropertyValueException if the value of a property is invalid
      */
     public static MusterClient connect(MusterProperties properties, String name) {
-        try {
-            return builder(properties).clientName(name).connect();
-        } catch (IllegalArgumentException e) {
-            throw settings(properties)
-                    .filter(setting -> String.valueOf(e.getMessage()).contains(setting.subject))
-                    .findFirst()
-                    .<RuntimeException>map(setting -> new InvalidConfigurationPropertyValueException(
-                            setting.property, setting.value, e.getMessage()))
-                    .orElse(e);
-        }
+        ClientPropertyChecks.check(properties);
+        return builder(properties).clientName(name).connect();
     }
 
     private static MusterClient.Builder builder(MusterProperties properties) {
@@ -59,30 +48,4 @@ public final class ConfiguredClient {
         }
         return builder;
     }
-
-    /** The properties that can be invalid. Files are first, because their names can contain any other text. */
-    private static Stream<Setting> settings(MusterProperties properties) {
-        MusterProperties.Tls tls = properties.tls();
-        return Stream.of(
-                        new Setting(
-                                "muster.token-file",
-                                properties.tokenFile(),
-                                Objects.toString(properties.tokenFile(), "")),
-                        new Setting("muster.tls.ca", tls.ca(), tls.ca()),
-                        new Setting("muster.tls.cert", tls.cert(), tls.cert()),
-                        new Setting("muster.tls.key", tls.key(), tls.key()),
-                        new Setting("muster.endpoints", properties.endpoints(), "endpoint"),
-                        new Setting("muster.session-ttl", properties.sessionTtl(), "sessionTtl"),
-                        new Setting("muster.request-timeout", properties.requestTimeout(), "requestTimeout"),
-                        new Setting("muster.tls.ca", tls.ca(), "trusted authorities"),
-                        new Setting("muster.tls.key", tls.key(), "private key"))
-                .filter(setting -> !setting.subject.isEmpty());
-    }
-
-    /**
-     * A property with its value.
-     *
-     * @param subject the words for it in errors of the client
-     */
-    private record Setting(String property, @Nullable Object value, String subject) {}
 }

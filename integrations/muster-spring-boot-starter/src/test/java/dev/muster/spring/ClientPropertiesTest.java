@@ -51,6 +51,14 @@ final class ClientPropertiesTest {
     }
 
     @Test
+    void aFileThatIsNamedLikeWordsOfAnErrorIsNotBlamed() {
+        applications
+                .withPropertyValues("muster.tls.ca=expected", "muster.session-ttl=1ms")
+                .run(application ->
+                        assertThat(application).getFailure().rootCause().hasMessageContaining("muster.session-ttl"));
+    }
+
+    @Test
     void certificatesNeedTheirAuthoritiesAndKeys() {
         applications
                 .withPropertyValues("muster.tls.cert=a.pem")
