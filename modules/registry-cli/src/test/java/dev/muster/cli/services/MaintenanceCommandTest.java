@@ -105,6 +105,7 @@ final class MaintenanceCommandTest {
 
         assertThat(run("maintenance end --service orders").talk()).isEqualTo(note);
         assertThat(run("maintenance end --host ALPHA").talk()).isEmpty();
+        assertThat(run("maintenance end --host 2001:DB8:0::1").talk()).isEqualTo(note);
     }
 
     @Test
@@ -175,6 +176,22 @@ final class MaintenanceCommandTest {
         assertThat(run("events ls --type maintenance-started").data())
                 .contains("host alpha")
                 .hasLineCount(2);
+    }
+
+    @Test
+    void maintenanceIsNoTroubleInTheListsOfHealth() {
+        run("maintenance start --host beta");
+
+        assertThat(run("hosts ls").data().lines().limit(2))
+                .satisfiesExactly(
+                        header -> assertThat(header).endsWith("MAINTENANCE"),
+                        first -> assertThat(first).matches("beta +maintenance .* 1"));
+        assertThat(run("hosts ls --troubled").data()).isEmpty();
+        run("maintenance start --service pay --yes");
+        assertThat(run("services ls --health").data())
+                .containsPattern("pay +maintenance ")
+                .containsPattern("orders +healthy ");
+        assertThat(run("services ls --troubled").data()).isEmpty();
     }
 
     @Test
