@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.maintenance;
 
-import java.util.TreeSet;
-import java.util.Set;
 import dev.muster.core.name.HostNames;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.MaintenanceScope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A host, a service or an instance in canonical form. Hosts precede all others. Immutable.

@@ -52,7 +52,9 @@ public final class MaintenanceValidation {
 
     private void scope(MaintenanceScope scope) {
         rules.rejectUnknownFields(scope, "scope");
-        boolean namesService = !scope.getNamespace().isEmpty() || !scope.getService().isEmpty() || !scope.getId().isEmpty();
+        boolean namesService = !scope.getNamespace().isEmpty()
+                || !scope.getService().isEmpty()
+                || !scope.getId().isEmpty();
         if (scope.getHost().isEmpty() != namesService) {
             throw Rejection.invalid(
                     "host", scope.getHost(), "either a host, or a service with an optional namespace and id");
