@@ -145,7 +145,7 @@ final class HostMaintenanceTest {
     }
 
     private int listenAndRegister(String id) throws IOException {
-        ServerSocket target = new ServerSocket(0, 4_000, InetAddress.getByName(HOST));
+        ServerSocket target = new ServerSocket(0, 4_000, InetAddress.getLoopbackAddress());
         targets.add(target);
         client.writeDirect(Change.register(ServiceInstance.of("orders", id)
                 .endpoint("http", HOST, target.getLocalPort())

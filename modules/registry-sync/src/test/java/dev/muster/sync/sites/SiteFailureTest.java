@@ -60,7 +60,7 @@ final class SiteFailureTest {
 
     @Test
     void listingsViewsAndStatusesOfAClientShowARejection() throws IOException {
-        try (ServerSocket node = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket node = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 MusterClient client = MusterClient.builder()
                         .endpoints("127.0.0.1:" + node.getLocalPort())
                         .requestTimeout(Duration.ofSeconds(1))
