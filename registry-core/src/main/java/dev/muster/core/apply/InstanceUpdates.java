@@ -76,7 +76,15 @@ final class InstanceUpdates {
                 && request.getStatus() == Status.STATUS_DRAINING
                 && request.getExpectedModifyRevision() != 0
                 && request.hasMetadata()
-                && !request.getDrain();
+                && !request.getDrain()
+                && !isByOperator(current, request.getMetadata().getEntriesMap());
+    }
+
+    /** The command of release 0.4.0 expects a revision too, if it changes metadata. Only a service file changes such entries by itself. */
+    private static boolean isByOperator(InstanceRecord current, Map<String, String> requested) {
+        return !requested.containsKey(SystemMetadata.OWNER)
+                && !LayeredInstance.userEntries(requested)
+                        .equals(LayeredInstance.userEntries(current.toInstance().getMetadataMap()));
     }
 
     /** Who removes a check would have ended its verdict too, had the instance not seemed to drain. No checker would revise it. */

@@ -137,7 +137,7 @@ final class LayeredInstance {
         return merged;
     }
 
-    private static Map<String, String> userEntries(Map<String, String> metadata) {
+    static Map<String, String> userEntries(Map<String, String> metadata) {
         Map<String, String> entries = new TreeMap<>(metadata);
         entries.keySet().removeIf(SystemMetadata::isKey);
         return entries;
