@@ -12,7 +12,8 @@ import java.util.List;
  * {@link Permission#REGISTER} on the service. Counts and lists cover the services that the caller may read.
  *
  * <p>All methods block, and throw a {@link MusterException} if they fail. Its reason is {@code UNSUPPORTED} if the cluster cannot have
- * maintenance yet, which needs feature level 5. Thread-safe.
+ * maintenance yet, which needs feature level 5. A start or end of very many instances waits beyond the request timeout while the registry
+ * works on it. Thread-safe.
  */
 public interface MaintenanceAdmin {
     /**
@@ -55,8 +56,19 @@ public interface MaintenanceAdmin {
      * @param maintenance its scope, reason and times
      * @param instances the registered instances that it covers
      * @param mayChange whether the caller may end it
+     * @param phase whether its start or end is still under way
      */
-    record Entry(Maintenance maintenance, int instances, boolean mayChange) {}
+    record Entry(Maintenance maintenance, int instances, boolean mayChange, Phase phase) {}
+
+    /** The registry changes many instances in steps. */
+    enum Phase {
+        /** Some covered instances may still serve. */
+        STARTING,
+        /** All covered instances drain. */
+        ACTIVE,
+        /** It has ended, but some instances still drain. */
+        ENDING
+    }
 
     /**
      * The effect of maintenance.

@@ -117,7 +117,7 @@ public final class Limits {
     public static final int MAX_MAINTENANCE_CHANGES = 50;
 
     /** Maximum number of instances that it examines. */
-    public static final int MAX_MAINTENANCE_CANDIDATES = 2_000;
+    public static final int MAX_MAINTENANCE_CANDIDATES = 5_000;
 
     /** Maximum number of leases in one keep-alive. */
     public static final int MAX_LEASES_PER_KEEP_ALIVE = 10_000;

@@ -82,6 +82,32 @@ final class MaintenanceTest {
     }
 
     @Test
+    void endCanBeRepeatedUntilItHasReachedAllInstances() {
+        for (int i = 0; i < MANY; i++) {
+            done("register web/i" + i);
+        }
+        done("maintain service=web");
+        finish();
+
+        done("end-maintenance service=web");
+        done("end-maintenance service=web");
+        finish();
+
+        assertThat(refusal("end-maintenance service=web").getReason()).isEqualTo(Reason.REASON_NOT_FOUND);
+    }
+
+    @Test
+    void drainThatComesWithOtherMetadataIsNoStatusWrittenBack() {
+        done("register web/a");
+        done("maintain service=web");
+
+        done("update web/a status=DRAINING meta.k=v expected=" + state.revision());
+        done("end-maintenance service=web");
+
+        assertThat(instance("web", "a").status()).isEqualTo(Status.STATUS_DRAINING);
+    }
+
+    @Test
     void pastBeforeTheMaintenanceIsRestoredFromItsEvents() {
         done("register web/a");
         Instance before = instance("web", "a").toInstance();

@@ -65,14 +65,16 @@ final class MaintenanceChanges {
     static CommandResult end(Draft draft, EndMaintenanceRequest request) {
         draft.rules().maintenance().end(request);
         Scope scope = Scope.of(request.getScope());
-        MaintenanceRecord record = draft.maintenance.of(scope);
-        if (record == null) {
+        MaintenanceEntry known = draft.maintenance.entry(scope);
+        if (known == null) {
             throw Rejection.of(
                     Reason.REASON_NOT_FOUND,
                     "there is no maintenance of " + scope
                             + " (expected: the scope with which it was started; see the list of maintenance)");
         }
-        MaintenanceSweep.step(draft, end(draft, record, ""));
+        if (!known.getEnded()) {
+            MaintenanceSweep.step(draft, end(draft, known.getRecord(), ""));
+        }
         return draft.response(Result.END_MAINTENANCE_FIELD_NUMBER);
     }
 

@@ -4,9 +4,11 @@ package dev.muster.cli.output;
 import com.google.gson.JsonObject;
 import dev.muster.client.Maintenance;
 import dev.muster.client.MaintenanceAdmin.Entry;
+import dev.muster.client.MaintenanceAdmin.Phase;
 import dev.muster.client.MaintenanceScope;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
@@ -15,6 +17,7 @@ public final class MaintenanceView {
     private static final int MAX_MENTIONED = 5;
     private static final Columns<Entry> COLUMNS = Columns.<Entry>none()
             .text("SCOPE", entry -> entry.maintenance().scope().toString())
+            .text("STATE", MaintenanceView::phase)
             .number("INSTANCES", entry -> Integer.toString(entry.instances()))
             .time("START", entry -> entry.maintenance().start())
             .text(
@@ -38,7 +41,7 @@ public final class MaintenanceView {
                 started.scope() + " is in maintenance until "
                         + started.end().map(Columns::seconds).orElse("it is ended") + ", with " + instances(instances),
                 List.of(Integer.toString(instances), end(started)),
-                () -> json(new Entry(started, instances, true)));
+                () -> json(new Entry(started, instances, true, Phase.ACTIVE)));
     }
 
     /** Writes the end, and the number of instances that other maintenance covers, if it is known. */
@@ -90,6 +93,7 @@ public final class MaintenanceView {
     private static JsonObject json(Entry entry) {
         Maintenance maintenance = entry.maintenance();
         JsonFields fields = fields(maintenance.scope())
+                .text("state", phase(entry))
                 .number("instances", entry.instances())
                 .text("reason", maintenance.reason())
                 .text("actor", maintenance.actor())
@@ -104,6 +108,10 @@ public final class MaintenanceView {
                 .text("namespace", scope.namespace())
                 .text("service", scope.service())
                 .text("id", scope.id());
+    }
+
+    private static String phase(Entry entry) {
+        return entry.phase().name().toLowerCase(Locale.ROOT);
     }
 
     private static String end(Maintenance maintenance) {

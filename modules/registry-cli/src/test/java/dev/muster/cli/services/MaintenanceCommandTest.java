@@ -55,16 +55,16 @@ final class MaintenanceCommandTest {
         Maintenance running = registry.client.maintenance().list().get(0).maintenance();
         assertThat(running.end()).contains(running.start().plus(Duration.ofHours(1)));
         assertThat(started).isEqualTo(JsonParser.parseString("""
-                {"host": "", "namespace": "default", "service": "orders", "id": "o1", "instances": 1, "reason": "kernel",
+                {"host": "", "namespace": "default", "service": "orders", "id": "o1", "state": "active", "instances": 1, "reason": "kernel",
                  "actor": "%s", "start": "%s", "end": "%s"}
                 """.formatted(
                         running.actor(), running.start(), running.end().orElseThrow())));
         assertThat(json("maintenance ls").getAsJsonArray("maintenance")).containsExactly(started);
         assertThat(run("maintenance ls -w simple").data())
-                .isEqualTo("instance default/orders/o1\t1\t%s\t%s\t%s\tkernel\n"
+                .isEqualTo("instance default/orders/o1\tactive\t1\t%s\t%s\t%s\tkernel\n"
                         .formatted(running.start(), running.end().orElseThrow(), running.actor()));
         assertThat(run("maintenance ls").data())
-                .matches("SCOPE +INSTANCES +START +END +ACTOR +REASON\ninstance default/orders/o1 .* kernel\n");
+                .matches("SCOPE +STATE +INSTANCES +START +END +ACTOR +REASON\ninstance default/orders/o1 .* kernel\n");
         assertThat(run(start + " -w simple").data()).matches("1\t\\S+Z\n");
         assertThat(json("maintenance end --instance orders/o1")
                         .get("stillCovered")

@@ -11,6 +11,7 @@ import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.v1.EndMaintenanceRequest;
+import dev.muster.v1.EndMaintenanceResponse;
 import dev.muster.v1.ListMaintenanceRequest;
 import dev.muster.v1.ListMaintenanceResponse;
 import dev.muster.v1.ListedMaintenance;
@@ -30,6 +31,9 @@ import java.util.Optional;
 /** Calls the service {@code Maintenance}. Thread-safe. */
 public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
     private static final int PAGE_SIZE = 1_000;
+    /** With the default timeout of commands, this is time for a million instances. */
+    private static final int MAX_ATTEMPTS = 60;
+
     private static final Duration SHORTEST = Duration.ofSeconds(1);
     private static final Duration LONGEST = Duration.ofDays(366);
 
@@ -63,14 +67,52 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
                 .setReason(Objects.requireNonNull(reason, "reason"))
                 .setDurationMillis(durationMillis)
                 .build();
-        return maintenance(write(MaintenanceGrpc.getStartMethod(), request).getMaintenance());
+        return maintenance(complete(MaintenanceGrpc.getStartMethod(), request, Optional.empty())
+                .getMaintenance());
     }
 
     @Override
     public void end(MaintenanceScope scope) {
-        write(
-                MaintenanceGrpc.getEndMethod(),
-                EndMaintenanceRequest.newBuilder().setScope(message(scope)).build());
+        EndMaintenanceRequest request =
+                EndMaintenanceRequest.newBuilder().setScope(message(scope)).build();
+        complete(MaintenanceGrpc.getEndMethod(), request, Optional.of(EndMaintenanceResponse.getDefaultInstance()));
+    }
+
+    /**
+     * Repeats a call without an answer while the leader is still changing instances. If a repetition fails, the outcome stays unknown.
+     *
+     * @param ifGone the answer if a repetition finds no such maintenance
+     */
+    private <Q, R> R complete(MethodDescriptor<Q, R> method, Q request, Optional<R> ifGone) {
+        MusterException unknown = null;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return write(method, request);
+            } catch (MusterException e) {
+                if (unknown != null && e.reason() == MusterException.Reason.NOT_FOUND && ifGone.isPresent()) {
+                    return ifGone.get();
+                }
+                if (e.fate() != MusterException.Fate.UNKNOWN) {
+                    throw unknown == null ? e : unknown;
+                }
+                if (attempt == MAX_ATTEMPTS || !isUnderWay()) {
+                    throw e;
+                }
+                unknown = e;
+            }
+        }
+    }
+
+    private boolean isUnderWay() {
+        try {
+            return list().stream().anyMatch(entry -> entry.phase() != Phase.ACTIVE);
+        } catch (MusterException unreadable) {
+            return false;
+        }
+    }
+
+    private static Phase phase(ListedMaintenance listed) {
+        return listed.getEnding() ? Phase.ENDING : listed.getStarting() ? Phase.STARTING : Phase.ACTIVE;
     }
 
     @Override
@@ -82,8 +124,11 @@ public final class GrpcMaintenanceAdmin implements MaintenanceAdmin {
         do {
             ListMaintenanceResponse page = read(MaintenanceGrpc.getListMethod(), request.build());
             for (ListedMaintenance listed : page.getEntriesList()) {
-                entries.add(
-                        new Entry(maintenance(listed.getMaintenance()), listed.getInstances(), listed.getMayChange()));
+                entries.add(new Entry(
+                        maintenance(listed.getMaintenance()),
+                        listed.getInstances(),
+                        listed.getMayChange(),
+                        phase(listed)));
             }
             request.setPageToken(page.getNextPageToken());
         } while (!request.getPageToken().isEmpty());

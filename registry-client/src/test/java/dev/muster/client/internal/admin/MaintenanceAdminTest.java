@@ -16,8 +16,10 @@ import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.TestClient;
+import dev.muster.status.ErrorStatus;
 import dev.muster.v1.EndMaintenanceRequest;
 import dev.muster.v1.EndMaintenanceResponse;
+import dev.muster.v1.Error;
 import dev.muster.v1.ListMaintenanceRequest;
 import dev.muster.v1.ListMaintenanceResponse;
 import dev.muster.v1.MaintenanceGrpc;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +41,7 @@ final class MaintenanceAdminTest {
     private static final MaintenanceScope HOST = MaintenanceScope.host("alpha");
 
     private final AtomicInteger ends = new AtomicInteger();
+    private final AtomicBoolean isEnding = new AtomicBoolean();
     private final FakeNode node = new FakeNode(new Scripted());
     private final MusterClient client = connect(node);
     private final MaintenanceAdmin admin = client.maintenance();
@@ -82,6 +86,15 @@ final class MaintenanceAdminTest {
     }
 
     @Test
+    void endOfManyInstancesIsRepeatedUntilItIsComplete() {
+        isEnding.set(true);
+
+        admin.end(HOST);
+
+        assertThat(ends).hasValue(3);
+    }
+
+    @Test
     void nodeWithoutTheServiceNeedsAnUpgrade() {
         try (FakeNode older = new FakeNode();
                 MusterClient other = connect(older)) {
@@ -122,8 +135,10 @@ final class MaintenanceAdminTest {
 
         @Override
         public void end(EndMaintenanceRequest request, StreamObserver<EndMaintenanceResponse> answer) {
-            ends.incrementAndGet();
-            answer.onError(Status.UNAVAILABLE.asException());
+            Error gone = Error.newBuilder()
+                    .setReason(dev.muster.v1.Reason.REASON_NOT_FOUND)
+                    .build();
+            answer.onError(ends.incrementAndGet() < 3 ? Status.UNAVAILABLE.asException() : ErrorStatus.of(gone));
         }
 
         /** Has three pages. */
@@ -132,7 +147,7 @@ final class MaintenanceAdminTest {
             int page = request.getPageToken().length();
             ListMaintenanceResponse.Builder response =
                     ListMaintenanceResponse.newBuilder().setNextPageToken(page == 2 ? "" : "x".repeat(page + 1));
-            response.addEntriesBuilder().setInstances(page);
+            response.addEntriesBuilder().setInstances(page).setEnding(isEnding.get());
             answer.onNext(response.build());
             answer.onCompleted();
         }

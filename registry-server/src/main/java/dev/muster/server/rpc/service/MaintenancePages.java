@@ -42,7 +42,7 @@ final class MaintenancePages {
         for (MaintenanceEntry entry : state.maintenance().after(after)) {
             Scope scope = Scope.of(entry.getRecord().getScope());
             ServiceName service = scope.service();
-            if (entry.getEnded() || !(scope.isHost() || visibility.includes(service.namespace(), service.service()))) {
+            if (!scope.isHost() && !visibility.includes(service.namespace(), service.service())) {
                 continue;
             }
             if (listed.size() == size || bytes > MAX_BYTES) {
@@ -56,7 +56,9 @@ final class MaintenancePages {
                     scope,
                     page.addEntriesBuilder()
                             .setMaintenance(entry.getRecord())
-                            .setMayChange(mayChange(scope, visibility)));
+                            .setMayChange(mayChange(scope, visibility))
+                            .setStarting(entry.hasPosition() && !entry.getEnded())
+                            .setEnding(entry.getEnded()));
         }
         if (!listed.isEmpty()) {
             count(state, listed, visibility);
