@@ -108,6 +108,34 @@ final class MaintenanceTest {
     }
 
     @Test
+    void drainOfABackupStaysIfItsProcessReturnsAfterItsLease() {
+        done("grant ttl=9000");
+        long lease = state.revision();
+        done("register web/a lease=" + lease);
+        done("update web/a status=DRAINING");
+        done("term 2 node-2 cluster=b epoch=9");
+        done("expire " + lease);
+        done("grant ttl=9000");
+
+        done("register web/a lease=" + state.revision());
+
+        assertThat(instance("web", "a").status()).isEqualTo(Status.STATUS_DRAINING);
+    }
+
+    @Test
+    void instanceWithoutWeightGetsNoCallsWhenAFileMovesItOutOfMaintenance() {
+        done("register web/a host=h:80 meta.muster.owner=ops");
+        long incarnation = state.revision();
+        done("maintain host=h");
+
+        done(
+                "register web/a host=other:80 weight=1 status=DRAINING meta.muster.owner=ops meta.muster.zero-weight=DRAINING supersedes="
+                        + incarnation);
+
+        assertThat(instance("web", "a").toInstance().getWeight()).isZero();
+    }
+
+    @Test
     void pastBeforeTheMaintenanceIsRestoredFromItsEvents() {
         done("register web/a");
         Instance before = instance("web", "a").toInstance();

@@ -114,8 +114,7 @@ final class CatalogChanges {
             checkLimits(draft, service);
             long incarnation = request.getSupersedes() == 0
                     ? registerNewIncarnation(draft, key, normalized, lease, null)
-                    : restoreIncarnation(
-                            draft, key, normalized, lease, request.getSupersedes(), tombstone(service, key));
+                    : restoreIncarnation(draft, key, normalized, lease, request.getSupersedes());
             KeeperEvents.instanceRegistered(draft, key, incarnation, lease, tombstone(service, key));
             return incarnation;
         }
@@ -148,7 +147,7 @@ final class CatalogChanges {
     private static long registerNewIncarnation(
             Draft draft, InstanceName key, byte[] normalized, long lease, @Nullable InstanceRecord replaced) {
         long revision = draft.nextRevision();
-        Instance earlier = replaced != null && replaced.isOverridden() ? replaced.toInstance() : null;
+        Instance earlier = overridden(draft, key, replaced);
         InstanceRecord record = withLayers(
                 draft,
                 newRecord(draft, key, normalized, lease, revision),
@@ -189,23 +188,27 @@ final class CatalogChanges {
      * the old incarnation.
      */
     private static long restoreIncarnation(
-            Draft draft,
-            InstanceName key,
-            byte[] normalized,
-            long lease,
-            long incarnation,
-            @Nullable Tombstone removed) {
-        boolean isKept = removed != null
-                && removed.incarnation() == incarnation
-                && !removed.overridden().isEmpty();
-        Instance earlier = removed != null && isKept
-                ? RequestedInstance.parse(removed.overridden().toByteArray())
-                : null;
-        InstanceRecord record = withLayers(draft, newRecord(draft, key, normalized, lease, incarnation), earlier);
+            Draft draft, InstanceName key, byte[] normalized, long lease, long incarnation) {
+        Instance earlier = overridden(draft, key, null);
+        InstanceRecord record = withLayers(
+                draft,
+                newRecord(draft, key, normalized, lease, incarnation),
+                earlier != null && earlier.getIncarnation() == incarnation ? earlier : null);
         UndoRecord undo = draft.undoRecord(key, null);
         draft.catalog = draft.catalog.with(record);
         draft.emit(EventType.EVENT_TYPE_INSTANCE_REGISTERED, "registered again by the same process", key, record, undo);
         return incarnation;
+    }
+
+    /** Returns the registered or last removed instance of this key, if others had set values of it. */
+    private static @Nullable Instance overridden(Draft draft, InstanceName key, @Nullable InstanceRecord current) {
+        if (current != null) {
+            return current.isOverridden() ? current.toInstance() : null;
+        }
+        Tombstone removed = tombstone(draft.catalog.service(key.service()), key);
+        return removed == null || removed.overridden().isEmpty()
+                ? null
+                : RequestedInstance.parse(removed.overridden().toByteArray());
     }
 
     /** Applies maintenance, and the values that others had set in an earlier registration of the same process. */

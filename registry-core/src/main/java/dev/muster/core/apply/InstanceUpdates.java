@@ -50,6 +50,10 @@ final class InstanceUpdates {
         boolean isByFile = requested.getLease() == 0 && requested.containsMetadata(SystemMetadata.OWNER);
         if (isByFile && current.inMaintenance() && requested.getStatus() == Status.STATUS_DRAINING) {
             keepStatus(next, before.ownStatus(), before.metadata().containsKey(SystemMetadata.CHECK));
+            if (requested.containsMetadata(SystemMetadata.ZERO_WEIGHT)) {
+                // Such a registration relies on its drain to keep calls away.
+                next.setOwnWeight(0);
+            }
         }
         return next;
     }

@@ -16,6 +16,9 @@ public final class SystemMetadata {
     /** Names the service file or the mirror that maintains an instance. */
     public static final String OWNER = "muster.owner";
 
+    /** Marks the registration by a service file that stands for the weight 0, which no registration can have. */
+    public static final String ZERO_WEIGHT = "muster.zero-weight";
+
     private static final String PREFIX = "muster.";
     private static final String MIRROR = "mirror:";
 

@@ -3,6 +3,7 @@ package dev.muster.sync.reconcile;
 
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
+import dev.muster.core.catalog.SystemMetadata;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
  * completes one that was interrupted. Stateless.
  */
 final class ZeroWeight {
-    private static final String METADATA_KEY = "muster.zero-weight";
+    private static final String METADATA_KEY = SystemMetadata.ZERO_WEIGHT;
 
     private ZeroWeight() {}
 
