@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# Runs a cluster of Muster nodes on this machine. Needs bash, coreutils and a JDK.
+# Runs a cluster of Muster nodes on this machine. Needs bash, coreutils and Java.
 set -euo pipefail
 
 usage() {
@@ -18,7 +18,7 @@ usage: cluster.sh COMMAND [N] [--dir DIR] [--nodes 3|5] [--base-port PORT] [--ke
   wipe N     kills node N and deletes its data
   logs N     prints the log of node N
 
-  --dir DIR         the folder of the cluster (deploy/target/cluster)
+  --dir DIR         the folder of the cluster (~/.local/state/muster/cluster; in the sources deploy/target/cluster)
   --nodes 3|5       the number of nodes, for the first "up" (3)
   --base-port PORT  the client port of node 1, for the first "up" (7440); each further node adds 10
   --kept            for the first "up": a keeper runs the nodes, and restarts a node that is killed or paused. It also
@@ -34,6 +34,8 @@ fail() { say "$@"; exit "${code:-1}"; }
 here=$(dirname -- "$(readlink -f -- "${BASH_SOURCE[0]}")")
 muster=$here/muster
 dir=$here/target/cluster nodes='' base_port='' kept='' secure='' checker='' timeout_seconds=150
+# The folder of a distribution may be read-only.
+if [[ -e $here/../lib/registry-server.classpath ]]; then dir=${XDG_STATE_HOME:-${HOME:-$PWD}/.local/state}/muster/cluster; fi
 
 port() { echo $((base_port + 10 * ($1 - 1))); }
 endpoint() { echo "127.0.0.1:$(port "$1")"; }

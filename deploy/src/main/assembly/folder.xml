@@ -15,6 +15,7 @@
     <fileSet>
       <directory>.</directory>
       <includes>
+        <include>cluster.sh</include>
         <include>hosts.sh</include>
         <include>hosts/*.sh</include>
         <include>pods.sh</include>
@@ -61,6 +62,10 @@
     </fileSet>
   </fileSets>
   <files>
+    <file>
+      <source>src/main/dist/README.md</source>
+      <fileMode>0644</fileMode>
+    </file>
     <file>
       <source>../CHANGELOG.md</source>
       <fileMode>0644</fileMode>

@@ -4,17 +4,14 @@ package dev.muster.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.support.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,8 +20,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs the console examples of documents in a copy of {@code deploy}, with the built distribution, on free ports, and
- * with its own cluster, which ends with this object. A line that begins with {@code $} is a command. Its output must
+ * Runs the console examples of documents in an unpacked archive, on free ports. All processes end with this object.
+ * A line that begins with {@code $} is a command. Its output must
  * contain the following lines in this order; numbers and column widths may differ, and {@code ...} stands for any text.
  * As in a terminal, the output can also come from a job that was started with {@code &}. Not thread-safe.
  */
@@ -35,46 +32,26 @@ final class ConsoleLines implements AutoCloseable {
     private static final int PORTS_PER_NODE = 3;
 
     private static final int TIMEOUT_SECONDS = 100;
-    private static final String TERMINAL = "terminal";
     private static final String PROMPT = "$ ";
     private static final Pattern NUMBER = Pattern.compile("\\d+([,.]?)");
 
     private static final Pattern JOB = Pattern.compile("%(\\d)$");
 
-    /** This builds the project, which takes long; .ci/run tests it. The other examples need only its cluster. */
-    static final String QUICK_START = "./deploy/quickstart.sh";
+    /** A reader runs it in a terminal of its own, unless it ends with {@code &}. */
+    private static final String DEV_NODE = "muster server --dev";
 
     /** The command that a reader repeats until it shows a change. */
     private static final String REPEATED = "muster explain ";
 
     private final List<Process> jobs = new ArrayList<>();
     private final StringBuilder exports = new StringBuilder();
-    private final Path folder;
-    private final int basePort;
+    private final UnpackedArchive archive;
+    private final Path terminal;
+    private final int basePort = FreePorts.forNodes(NODES);
 
-    private ConsoleLines(Path folder, int basePort) {
-        this.folder = folder;
-        this.basePort = basePort;
-    }
-
-    /** Copies the required files. Skips the test if the distribution is not built. */
-    static ConsoleLines install(Path folder) throws IOException {
-        Optional<Path> distribution = distribution();
-        assumeTrue(
-                distribution.isPresent(),
-                "the distribution is not built; ./mvnw verify does that before, ./mvnw -DskipTests package too");
-        Files.createDirectories(folder.resolve("deploy"));
-        for (String script : List.of("muster", "cluster.sh", "quickstart.sh")) {
-            Files.copy(
-                    Repository.path("deploy").resolve(script),
-                    folder.resolve("deploy").resolve(script));
-        }
-        Path bin = Files.createDirectories(folder.resolve("deploy/target/muster-built/bin"));
-        Path launcher = Files.writeString(
-                bin.resolve("muster"), "#!/bin/sh\nexec '" + distribution.orElseThrow() + "/bin/muster' \"$@\"\n");
-        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-        Files.createFile(folder.resolve(TERMINAL));
-        return new ConsoleLines(folder, FreePorts.forNodes(NODES));
+    ConsoleLines(UnpackedArchive archive) throws IOException {
+        this.archive = archive;
+        this.terminal = Files.createTempFile(archive.home(), "terminal", ".txt");
     }
 
     /** Runs a block of examples. */
@@ -92,8 +69,10 @@ final class ConsoleLines implements AutoCloseable {
     }
 
     private void run(String line, List<String> expectedLines) {
-        String expected =
-                expectedLines.stream().map(ConsoleLines::pattern).collect(Collectors.joining("(?s:.*)", "(?m)", ""));
+        String expected = expectedLines.stream()
+                .map(this::replacePorts)
+                .map(ConsoleLines::pattern)
+                .collect(Collectors.joining("(?s:.*)", "(?m)", ""));
         int before = terminal().length();
         type(line);
         await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS).pollInSameThread().untilAsserted(() -> {
@@ -108,26 +87,35 @@ final class ConsoleLines implements AutoCloseable {
 
     /** Does what an interactive shell does with a line. */
     private void type(String line) {
-        if (line.equals(QUICK_START)) {
-            if (!hasCluster()) {
-                bash("./deploy/cluster.sh up --checker --base-port " + basePort);
-            }
-        } else if (line.startsWith("export ")) {
-            exports.append(replacePorts(line)).append('\n');
-        } else if (line.endsWith(" &")) {
-            jobs.add(start("exec " + replacePorts(line.substring(0, line.length() - 2))));
+        String command = replacePorts(line)
+                .replace(DEV_NODE, DEV_NODE + " --listen=127.0.0.1:" + basePort)
+                .replace("cluster.sh up", "cluster.sh up --base-port " + basePort);
+        if (line.startsWith("export ")) {
+            exports.append(command).append('\n');
+        } else if (line.endsWith(" &") || line.endsWith(DEV_NODE)) {
+            jobs.add(start("exec " + command.replaceFirst(" &$", "")));
         } else {
-            bash(JOB.matcher(replacePorts(line))
-                    .replaceAll(job -> Long.toString(
-                            jobs.get(Integer.parseInt(job.group(1)) - 1).pid())));
+            bash(JOB.matcher(command)
+                    .replaceAll(job ->
+                            Long.toString(job(Integer.parseInt(job.group(1))).pid())));
         }
+    }
+
+    /** Returns a job by its number in the shell. */
+    Process job(int number) {
+        return jobs.get(number - 1);
+    }
+
+    /** Returns the client port of the first node. */
+    int basePort() {
+        return basePort;
     }
 
     /** Returns a pattern for a line of output. It accepts other numbers and column widths. */
     private static String pattern(String line) {
         return Stream.of(line.strip().split("\\s+"))
                 .map(ConsoleLines::wordPattern)
-                .collect(Collectors.joining("\\s+", "^", "\\s*$"));
+                .collect(Collectors.joining("\\s+", "^ *", "\\s*$"));
     }
 
     private static String wordPattern(String word) {
@@ -139,11 +127,9 @@ final class ConsoleLines implements AutoCloseable {
     }
 
     private Process start(String command) {
-        ProcessBuilder bash = new ProcessBuilder("bash", "-euo", "pipefail", "-c", exports + command)
-                .directory(folder.toFile())
+        ProcessBuilder bash = archive.shell(exports + command)
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        folder.resolve(TERMINAL).toFile()));
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(terminal.toFile()));
         bash.environment().put("MUSTER_ENDPOINTS", replacePorts(endpoints()));
         bash.environment().put("MUSTER_TIMEOUT", "30s");
         try {
@@ -155,11 +141,11 @@ final class ConsoleLines implements AutoCloseable {
 
     /** Returns what all commands have printed so far. */
     private String terminal() {
-        return Repository.read(folder.resolve(TERMINAL));
+        return Repository.read(terminal);
     }
 
     private boolean hasCluster() {
-        return Files.exists(folder.resolve("deploy/target/cluster"));
+        return Files.exists(archive.home().resolve(".local/state/muster/cluster"));
     }
 
     private void bash(String command) {
@@ -192,17 +178,6 @@ final class ConsoleLines implements AutoCloseable {
         return replaced;
     }
 
-    private static Optional<Path> distribution() throws IOException {
-        Path target = Repository.path("deploy/target");
-        if (!Files.isDirectory(target)) {
-            return Optional.empty();
-        }
-        try (Stream<Path> folders = Files.list(target)) {
-            return folders.filter(folder -> Files.isExecutable(folder.resolve("bin/muster")))
-                    .findFirst();
-        }
-    }
-
     /** Stops the jobs and the cluster, even if the test was interrupted by its timeout. */
     @Override
     public void close() {
@@ -210,7 +185,7 @@ final class ConsoleLines implements AutoCloseable {
         try {
             jobs.forEach(Process::destroyForcibly);
             if (hasCluster()) {
-                bash("./deploy/cluster.sh down");
+                bash("bin/cluster.sh down");
             }
         } finally {
             if (interrupted) {

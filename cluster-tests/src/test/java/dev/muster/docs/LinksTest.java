@@ -21,6 +21,9 @@ final class LinksTest {
     private static final Pattern SOURCE =
             Pattern.compile(".*\\.(?:java|proto|js|ts|py|html|sh|xml|ya?ml|example|service)|.*/Dockerfile|\\.ci/\\w+");
 
+    /** It is at the top of the distribution, and its links start there. */
+    private static final Path ARCHIVE_README = Repository.path("deploy/src/main/dist/README.md");
+
     private final List<Document> documents =
             Repository.files(".md").stream().map(Document::of).toList();
 
@@ -94,12 +97,15 @@ final class LinksTest {
     }
 
     private static boolean isDistributed(Path file) {
-        return file.startsWith(Repository.path("docs")) || file.equals(Repository.path("CHANGELOG.md"));
+        return file.startsWith(Repository.path("docs"))
+                || file.equals(Repository.path("CHANGELOG.md"))
+                || file.equals(ARCHIVE_README);
     }
 
     private static Path target(Document from, String link) {
         String name = link.split("#", -1)[0];
-        return name.isEmpty() ? from.file() : from.file().resolveSibling(name).normalize();
+        Path place = from.file().equals(ARCHIVE_README) ? Repository.path("README.md") : from.file();
+        return name.isEmpty() ? from.file() : place.resolveSibling(name).normalize();
     }
 
     private static boolean isValid(Document from, String link) {

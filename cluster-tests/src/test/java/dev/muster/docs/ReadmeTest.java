@@ -6,15 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of the README, the HTTP page and the tutorial as they are, except for the ports. Takes some seconds, or minutes on a busy host. */
+/** Runs the Java example of the README as it is, except for the ports. {@link ArchiveTest} runs its commands. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class ReadmeTest {
     private final Document readme = Document.of("README.md");
@@ -30,26 +28,6 @@ final class ReadmeTest {
                     JavaLines.compile(folder, ports(lines, cluster.endpoints())).run();
 
             assertThat(printed).contains("found 10.0.0.6:8080").contains("view [");
-        }
-    }
-
-    @Tag("long")
-    @Test
-    void consoleExamplesRunAndPrintTheShownOutput() throws IOException, InterruptedException {
-        List<String> blocks = readme.blocks("console");
-        List<String> http = Document.of("docs/reference/http.md").blocks("console");
-        List<String> tutorial = Document.of("docs/start.md").blocks("console");
-        assertThat(readme.blocks("sh").get(0)).startsWith(ConsoleLines.QUICK_START);
-        assertThat(blocks).isNotEmpty();
-        assertThat(tutorial).isNotEmpty();
-        assertThat(http).isNotEmpty();
-
-        try (ConsoleLines console = ConsoleLines.install(folder)) {
-            console.run("$ " + ConsoleLines.QUICK_START);
-            blocks.forEach(console::run);
-            http.forEach(console::run);
-            // The tutorial is last, because it kills a node and stops the cluster.
-            tutorial.forEach(console::run);
         }
     }
 

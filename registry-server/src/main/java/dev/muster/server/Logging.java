@@ -28,6 +28,13 @@ public final class Logging extends ContextAwareBase implements Configurator {
         }
     }
 
+    /** Makes warnings the default level, for a user at a terminal. Call it after {@link #install}. */
+    static void onlyWarnings() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context && !hasConfigurationFile()) {
+            setLevel(context, "dev.muster", Level.WARN, "MUSTER_LOG_LEVEL");
+        }
+    }
+
     private static boolean hasConfigurationFile() {
         return System.getProperty("logback.configurationFile") != null;
     }

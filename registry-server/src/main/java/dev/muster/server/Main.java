@@ -2,11 +2,14 @@
 package dev.muster.server;
 
 import dev.muster.config.node.ConfigException;
+import dev.muster.config.node.DevSettings;
 import dev.muster.server.config.EffectiveConfig;
 import dev.muster.server.config.ExitCode;
 import dev.muster.server.config.ServerConfigLoader;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -18,23 +21,46 @@ public final class Main {
     /** Half of the time that systemd and Docker allow for a stop. A node on a busy host needs seconds. */
     private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
-    private Main() {}
+    /** Null without {@code --dev}. */
+    private final @Nullable DevMode dev;
+
+    private final NodeLauncher launcher = new NodeLauncher(this::exit);
+
+    private Main(@Nullable DevMode dev) {
+        this.dev = dev;
+    }
 
     /** Runs a node until the process receives a termination signal. */
-    public static void main(String[] arguments) throws InterruptedException {
-        DnsCacheSettings.apply();
-        Logging.install();
-        SLF4JBridgeHandler.removeHandlersForRootLogger();
-        SLF4JBridgeHandler.install();
-        NodeLauncher launcher = new NodeLauncher(Main::exit);
-        Thread.setDefaultUncaughtExceptionHandler(launcher::threadFailed);
-        if (List.of(arguments).contains("--help")) {
-            System.out.println(ServerConfigLoader.help());
+    public static void main(String[] commandLine) throws InterruptedException {
+        List<String> arguments = List.of(commandLine);
+        if (arguments.contains("--help")) {
+            System.out.println(DevMode.HELP + "\n" + ServerConfigLoader.help());
             return;
         }
+        boolean isDev = arguments.contains(DevSettings.FLAG);
+        DnsCacheSettings.apply();
+        Logging.install();
+        if (isDev) {
+            Logging.onlyWarnings();
+        }
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        SLF4JBridgeHandler.install();
+        try {
+            new Main(isDev ? DevMode.begin(System.out::println) : null).run(arguments);
+        } catch (IOException e) {
+            System.err.println("--dev: no temporary folder can be created: " + e
+                    + "; name another place with MUSTER_JAVA_OPTS=-Djava.io.tmpdir=FOLDER");
+            Runtime.getRuntime().halt(ExitCode.LOG_IO.code());
+        }
+    }
+
+    private void run(List<String> arguments) throws InterruptedException {
+        Thread.setDefaultUncaughtExceptionHandler(launcher::threadFailed);
         EffectiveConfig effective;
         try {
-            effective = ServerConfigLoader.load(List.of(arguments), System.getenv());
+            effective = dev == null
+                    ? ServerConfigLoader.load(arguments, System.getenv())
+                    : dev.load(arguments, System.getenv());
         } catch (ConfigException e) {
             System.err.println(e.getMessage());
             exit(ExitCode.INVALID);
@@ -42,12 +68,25 @@ public final class Main {
         }
         // Creates the MBean server early and in parallel, because this is slow and Ratis needs it at its start.
         new Thread(ManagementFactory::getPlatformMBeanServer, "muster-management").start();
+        Thread stopDuringStart = new Thread(() -> exit(ExitCode.OK), "muster-stop");
+        if (dev != null) {
+            Runtime.getRuntime().addShutdownHook(stopDuringStart);
+        }
         launcher.start(effective).ifPresent(server -> {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "muster-stop"));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server, ExitCode.OK), "muster-stop"));
             LOG.info(
                     "node {} is a member of the cluster and serves clients at {}",
                     effective.config().node(),
                     effective.config().listen());
+            if (dev != null) {
+                Runtime.getRuntime().removeShutdownHook(stopDuringStart);
+                if (server.hasItsHttpPorts()) {
+                    dev.serve(effective.config());
+                } else {
+                    // The address of the console would lead to another program.
+                    stop(server, ExitCode.PORT_TAKEN);
+                }
+            }
         });
     }
 
@@ -55,7 +94,7 @@ public final class Main {
      * Stops the node in order. If that takes too long, the process ends anyway; this loses no data, because all
      * acknowledged writes are durable.
      */
-    private static void stop(MusterServer server) {
+    private void stop(MusterServer server, ExitCode code) {
         Thread closing = new Thread(server::close, "muster-close");
         closing.setDaemon(true);
         closing.start();
@@ -69,10 +108,13 @@ public final class Main {
                     "the node has not stopped in order within {} ms and ends now; no data is lost",
                     CLOSE_TIMEOUT_MILLIS);
         }
-        Runtime.getRuntime().halt(ExitCode.OK.code());
+        exit(code);
     }
 
-    private static void exit(ExitCode code) {
+    private void exit(ExitCode code) {
+        if (dev != null) {
+            dev.end(code);
+        }
         Runtime.getRuntime().halt(code.code());
     }
 }

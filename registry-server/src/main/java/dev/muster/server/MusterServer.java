@@ -352,6 +352,11 @@ public final class MusterServer implements AutoCloseable {
         }
     }
 
+    /** Whether each HTTP port of the configuration could be opened. */
+    boolean hasItsHttpPorts() {
+        return http.warnings().isEmpty();
+    }
+
     /**
      * Starts the first election of a new cluster now instead of after the election timeout. Does nothing if there has been
      * an election. For tests with a long timeout.

@@ -13,7 +13,9 @@ import picocli.CommandLine.Unmatched;
         name = "server",
         header = "Runs a node of the registry; 'muster server --help' shows its options.",
         customSynopsis = "muster server [OPTIONS]",
-        description = "The launcher bin/muster starts this program.")
+        description =
+                "The launcher bin/muster starts this program. To try Muster, run 'muster server --dev': one node on "
+                        + "loopback, with console, bridges, a checker and temporary data.")
 final class ServerCommand implements Callable<Integer> {
     @Unmatched
     private final List<String> arguments = new ArrayList<>();

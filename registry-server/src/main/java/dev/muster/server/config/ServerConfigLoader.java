@@ -2,6 +2,7 @@
 package dev.muster.server.config;
 
 import dev.muster.config.node.ConfigException;
+import dev.muster.config.node.DevSettings;
 import dev.muster.config.node.NodeRules;
 import dev.muster.config.node.SettingKey;
 import dev.muster.config.node.SettingKeys;
@@ -12,6 +13,7 @@ import dev.muster.server.config.ServerConfig.Expiry;
 import dev.muster.server.config.ServerConfig.Http;
 import dev.muster.server.config.ServerConfig.LogFiles;
 import dev.muster.server.config.ServerConfig.Snapshots;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -37,6 +39,11 @@ public final class ServerConfigLoader {
      */
     public static EffectiveConfig load(List<String> arguments, Map<String, String> environment) {
         return new ServerConfigLoader(Settings.read(arguments, environment)).load();
+    }
+
+    /** Like {@link #load(List, Map)}, for {@code muster server --dev}; {@code temporary} is the default data folder. */
+    public static EffectiveConfig loadDev(List<String> arguments, Map<String, String> environment, Path temporary) {
+        return new ServerConfigLoader(DevSettings.read(arguments, environment, temporary)).load();
     }
 
     /** The help text: one line for each setting. */

@@ -41,13 +41,19 @@ public final class Settings {
      * @throws ConfigException if the configuration file cannot be read; {@link #throwIfInvalid} reports all other problems
      */
     public static Settings read(List<String> arguments, Map<String, String> environment) {
-        Settings settings = new Settings();
-        settings.addMissing(FlagReader.read(arguments, settings.problems));
+        Settings settings = ofFlags(arguments);
         settings.addMissing(EnvironmentReader.read(environment, settings.problems, settings.warnings));
         settings.optional(SettingKeys.CONFIG)
                 .filter(file -> settings.usable(SettingKeys.CONFIG))
                 .ifPresent(settings::addFile);
         settings.complete(environment);
+        return settings;
+    }
+
+    /** Reads only the command line. */
+    static Settings ofFlags(List<String> arguments) {
+        Settings settings = new Settings();
+        settings.addMissing(FlagReader.read(arguments, settings.problems));
         return settings;
     }
 
@@ -83,7 +89,8 @@ public final class Settings {
         }
     }
 
-    private void complete(Map<String, String> environment) {
+    /** Adds the defaults, and makes the path of the data folder absolute. */
+    void complete(Map<String, String> environment) {
         addDefaults();
         new DataPath(Path.of("").toAbsolutePath(), environment.get("HOME")).resolve(this);
     }
