@@ -94,8 +94,8 @@ final class ServiceHistory {
         one.add(all.stream().filter(each -> each.getId().equals(id)).findFirst().orElseGet(() -> neverRegistered(id)));
         incarnations.getOrDefault(id, List.of()).stream()
                 .skip(1)
-                .map(events -> events.get(0))
-                .forEach(last -> one.add(removed("incarnation " + last.getIncarnation(), last)));
+                .forEach(
+                        events -> one.add(removed("incarnation " + events.get(0).getIncarnation(), events)));
         return one;
     }
 
@@ -133,7 +133,7 @@ final class ServiceHistory {
         Map<String, Explanation> absent = new TreeMap<>();
         incarnations.forEach((id, events) -> {
             if (Collections.binarySearch(ids, id) < 0) {
-                absent.put(id, removed("it", events.get(0).get(0)));
+                absent.put(id, removed("it", events.get(0)));
             }
         });
         reports.forEach((id, report) -> {
@@ -253,8 +253,9 @@ final class ServiceHistory {
         return (isOperator ? "an operator, " : "") + event.getActor();
     }
 
-    /** Explains the end of an incarnation by its last event. */
-    private Explanation removed(String what, Event last) {
+    /** Explains the end of an incarnation by its events, the newest one first. */
+    private Explanation removed(String what, List<Event> events) {
+        Event last = events.get(0);
         Event keeper = lostKeepers.get(last.getLease());
         Explanation.Builder explanation = switch (last.getType()) {
             case EVENT_TYPE_INSTANCE_FENCED ->
@@ -264,7 +265,7 @@ final class ServiceHistory {
                 because(
                         last,
                         ExplanationReason.EXPLANATION_REASON_DEREGISTERED,
-                        what + " was removed on request",
+                        what + " was removed " + RemoveAfter.explain(events).orElse("on request"),
                         last);
         };
         if (last.hasMaintenance()) {

@@ -3,7 +3,10 @@ package dev.muster.server.fleet;
 
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
+import dev.muster.config.site.Mirrors;
+import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
 import dev.muster.server.history.KeeperReport;
 import dev.muster.v1.Event;
 import dev.muster.v1.ExplanationReason;
@@ -19,6 +22,9 @@ import java.util.function.Supplier;
  * leaves these out. Not thread-safe.
  */
 final class Losses {
+    /** Its instances only mark the leases of mirrors. They expire after each change of the active mirror, and their ids never return. */
+    private static final ServiceName MIRROR_LEASES = new ServiceName(SystemNames.NAMESPACE, Mirrors.LEASES);
+
     private final int capacity;
 
     /** The oldest one first. */
@@ -44,8 +50,11 @@ final class Losses {
     void add(InstanceName name, Event event, long time, Supplier<Profile> last, boolean isPlanned) {
         switch (event.getType()) {
             case EVENT_TYPE_INSTANCE_REGISTERED, EVENT_TYPE_INSTANCE_REPLACED -> remove(name);
-            case EVENT_TYPE_INSTANCE_EXPIRED ->
-                put(expired(name, event, time, last.get()).excusedIf(isPlanned));
+            case EVENT_TYPE_INSTANCE_EXPIRED -> {
+                if (!name.service().equals(MIRROR_LEASES)) {
+                    put(expired(name, event, time, last.get()).excusedIf(isPlanned));
+                }
+            }
             case EVENT_TYPE_INSTANCE_DEREGISTERED -> {
                 Loss known = byName.get(name);
                 if (known != null) {

@@ -101,6 +101,35 @@ final class ServiceHistoryTest {
     }
 
     @Test
+    void removalByACheckerNamesItsRule() {
+        removeAfterBeingDown("a", 60_000, LEASE);
+        removeAfterBeingDown("b", 60_000, 0);
+        removeAfterBeingDown("c", 30_000, LEASE);
+
+        assertExplained(
+                "a no DEREGISTERED 3 it was removed because it was down for the time in remove-after of its check, 1m:"
+                        + " deregistered, by n1",
+                "b no DEREGISTERED 6 it was removed on request: deregistered, by n1",
+                "c no DEREGISTERED 9 it was removed on request: deregistered, by n1");
+    }
+
+    private void removeAfterBeingDown(String id, long millis, long session) {
+        Instance down = instance(id, Status.STATUS_DOWN).toBuilder()
+                .clearLease()
+                .putMetadata("muster.check", "{\"tcp\":\"sql\",\"remove-after\":\"1m\"}")
+                .build();
+        for (long time : new long[] {0, 20_000}) {
+            add(event(EventType.EVENT_TYPE_INSTANCE_UPDATED, id, "updated")
+                    .setStatus(Status.STATUS_DOWN)
+                    .setTimeMillis(time));
+        }
+        add(event(EventType.EVENT_TYPE_INSTANCE_DEREGISTERED, id, "deregistered")
+                .setSession(session)
+                .setTimeMillis(millis)
+                .setPast(Past.newBuilder().setInstance(down)));
+    }
+
+    @Test
     void instancesOfALostKeeperAreExplainedByIt() {
         add(event(EventType.EVENT_TYPE_INSTANCE_EXPIRED, "a", "session 7 was not heard")
                 .setSession(LEASE));

@@ -53,6 +53,15 @@ final class FleetTest extends FleetFixture {
     }
 
     @Test
+    void leaseOfAMirrorIsNoLossWhenItEnds() {
+        expire(leased("localhost", "muster/mirror.lease/4f1c", "muster/mirror.lease/4f1c.7"));
+        expire(leased("h", "mirror.lease/1"));
+
+        assertThat(summary().getCounts().getLost()).isEqualTo(1);
+        assertThat(hosts()).hasSize(1);
+    }
+
+    @Test
     void fullJournalTellsSinceWhenItKnowsEverything() {
         for (int i = 0; i < 3; i++) {
             expire(leased("h", "web/" + i));
