@@ -9,10 +9,13 @@ import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import dev.muster.config.DurationText;
+import dev.muster.config.Spelling;
 import dev.muster.core.Rejection;
+import dev.muster.v1.Reason;
 import java.io.StringReader;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,6 +28,9 @@ import java.util.function.BiFunction;
  * @param path the start of the names of its fields in errors
  */
 record Fields(String path, JsonObject object) {
+    /** No longer name is close to one of Consul. */
+    private static final int MAX_NAME_CHARS = 45;
+
     /** Reads the body of a request. */
     static Fields parse(String body) {
         try {
@@ -38,6 +44,32 @@ record Fields(String path, JsonObject object) {
             // The error is the same as for other JSON than an object.
         }
         throw Rejection.invalid("the body", body, "a JSON object");
+    }
+
+    /**
+     * Refuses a field with a value whose name is close to that of a missing one, because a default would silently count instead. Consul
+     * refuses all fields that it does not know; those of its later releases have to pass here.
+     *
+     * @param known the fields that Consul has in this object
+     */
+    Fields refuseMisspellings(List<String> known) {
+        List<String> plain = known.stream().map(Fields::plain).toList();
+        for (String given : object.keySet()) {
+            String name = plain(given);
+            if (name.length() > MAX_NAME_CHARS || plain.contains(name)) {
+                continue;
+            }
+            String nearest = Spelling.nearest(name, plain);
+            String meant = known.get(plain.indexOf(nearest));
+            if (3 * Spelling.distance(name, nearest) <= name.length() && has(name) && !has(meant)) {
+                throw Rejection.of(Reason.REASON_INVALID, path + given + ": unknown (did you mean " + meant + "?)");
+            }
+        }
+        return this;
+    }
+
+    private static String plain(String name) {
+        return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 
     /** Whether the field has a value. */

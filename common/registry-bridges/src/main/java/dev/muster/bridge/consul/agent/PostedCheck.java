@@ -35,6 +35,36 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
     private static final List<String> OTHER_KINDS = List.of(
             "HTTP", "TCP", "UDP", "GRPC", "H2PING", "Args", "ScriptArgs", "OSService", "AliasService", "AliasNode");
 
+    private static final List<String> FIELDS = Stream.concat(
+                    OTHER_KINDS.stream(),
+                    Stream.of(
+                            TTL,
+                            CRITICAL_TIME,
+                            "CheckID",
+                            "Name",
+                            "Status",
+                            "Notes",
+                            "Interval",
+                            "Timeout",
+                            "Header",
+                            "Method",
+                            "Body",
+                            "DisableRedirects",
+                            "TCPUseTLS",
+                            "GRPCUseTLS",
+                            "H2PingUseTLS",
+                            "TLSServerName",
+                            "TLSSkipVerify",
+                            "SuccessBeforePassing",
+                            "FailuresBeforeWarning",
+                            "FailuresBeforeCritical",
+                            "DockerContainerID",
+                            "Shell",
+                            "ProxyHTTP",
+                            "ProxyGRPC",
+                            "OutputMaxSize"))
+            .toList();
+
     private static final Duration MIN_TTL = Duration.ofMillis(Limits.MIN_TTL_MILLIS);
     private static final Duration MAX_TTL = Duration.ofMillis(Limits.MAX_TTL_MILLIS);
     /** As in Consul. */
@@ -42,12 +72,12 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
 
     /** Reads the checks of the service with this id and this endpoint. */
     static PostedCheck of(Fields service, String serviceId, Endpoint main) {
-        Fields single = service.object("Check");
+        Fields single = service.object("Check").refuseMisspellings(FIELDS);
         List<Fields> checks = Stream.concat(
                         Stream.of(single)
                                 .filter(check ->
                                         hasTtl(check) || !kinds(List.of(check)).isEmpty()),
-                        service.objects("Checks").stream())
+                        service.objects("Checks").stream().map(check -> check.refuseMisspellings(FIELDS)))
                 .toList();
         if (checks.stream().noneMatch(PostedCheck::hasTtl)) {
             return probed(checks, serviceId, main);

@@ -31,6 +31,10 @@ import java.util.regex.Pattern;
 record PostedProbe(Check check, Endpoint endpoint) {
     private static final String FURTHER_ENDPOINT = "check";
     private static final Pattern URL = Pattern.compile("(?i)(https?)://([^/?#]*+)/?+([^#]*+)(?:#.*)?");
+    /** After an optional scheme: {@code USER@}, or {@code USER:PASSWORD@} with a password that has characters which would end a host. */
+    private static final Pattern CREDENTIALS =
+            Pattern.compile("(?:[^/]*+//)?+(?:[^/?#@]*+@|[^/?#:\\[]*+:(?![0-9]*+[/?#])[^@]*+@)");
+
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
 
@@ -68,6 +72,13 @@ record PostedProbe(Check check, Endpoint endpoint) {
 
     private static Target target(Fields posted, Check.Kind kind) {
         String text = posted.text(kind.name()).orElseThrow();
+        if (CREDENTIALS.matcher(text).lookingAt()) {
+            throw Rejection.of(
+                    Reason.REASON_INVALID,
+                    posted.path() + kind
+                            + ": it has a user name or a password, which checkers do not send; use a target that"
+                            + " needs none, or a check with a TTL");
+        }
         String verify = Boolean.toString(!posted.isTrue("TLSSkipVerify"));
         return switch (kind) {
             case TCP -> new Target("tcp", text, 0, Map.of());

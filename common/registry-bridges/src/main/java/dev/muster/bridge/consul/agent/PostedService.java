@@ -27,9 +27,31 @@ import java.util.Map;
  * @param removalMillis the time after the last heartbeat after which the instance is removed; 0 without a TTL
  */
 record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
+    private static final List<String> FIELDS = List.of(
+            "Kind",
+            "ID",
+            "Name",
+            "Tags",
+            "Address",
+            "TaggedAddresses",
+            "Meta",
+            "Port",
+            "Ports",
+            "SocketPath",
+            "Check",
+            "Checks",
+            "Weights",
+            "Token",
+            "EnableTagOverride",
+            "Locality",
+            "Proxy",
+            "Connect",
+            "Namespace",
+            "Partition");
+
     /** Reads a registration. {@code namespace} counts unless the body names one; empty means the default. */
     static PostedService of(Fields posted, String agent, String namespace) {
-        refuseServiceMesh(posted);
+        refuseServiceMesh(posted.refuseMisspellings(FIELDS));
         String service = posted.text("Name").orElseThrow(() -> Rejection.invalid("Name", "", "the name of a service"));
         String id = posted.text("ID").orElse(service);
         InstanceName name = new InstanceName(
@@ -43,6 +65,7 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
                 .setZone(metadata.getOrDefault("zone", ""))
                 .setVersion(metadata.getOrDefault("version", ""))
                 .setWeight(posted.object("Weights")
+                        .refuseMisspellings(List.of("Passing", "Warning"))
                         .number("Passing", Limits.MAX_WEIGHT)
                         .orElse(Limits.DEFAULT_WEIGHT))
                 .putAllMetadata(metadata);
@@ -116,8 +139,10 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
     }
 
     private static Map<String, ConsulEntry.Address> addresses(Fields posted) {
+        Map<String, Fields> addresses = posted.object("TaggedAddresses").asObjects();
+        addresses.values().forEach(address -> address.refuseMisspellings(List.of("Address", "Port")));
         return Maps.transformValues(
-                posted.object("TaggedAddresses").asObjects(),
+                addresses,
                 address -> new ConsulEntry.Address(
                         address.text("Address").orElse(""),
                         address.number("Port", Limits.MAX_PORT).orElse(0)));

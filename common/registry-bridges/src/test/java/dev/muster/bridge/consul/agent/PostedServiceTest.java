@@ -16,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PostedServiceTest {
     @Test
@@ -28,6 +29,30 @@ final class PostedServiceTest {
         assertThat(posted.entry().check().id()).isEqualTo("service:orders");
         assertThat(ConsulEntry.of(posted.with(Status.STATUS_UP, posted.entry())))
                 .contains(posted.entry());
+    }
+
+    @Test
+    void furtherFieldsOfOtherClientsAreIgnored() {
+        PostedService posted = read(
+                "{'Name':'orders','Port':80,'Ports':[{'Name':'a'}],'Adress':'','Tags':['a'],'Tag':'a',"
+                        + "'Check':{'TTL':'30s','ID':'a','ServiceID':'orders','Script':'a','FailuresBeforeWarning':1}}");
+
+        assertThat(posted.name()).hasToString("default/orders/orders@10.0.0.5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'HTTP':'http://me:secret@10.0.0.5/'",
+                "'HTTP':'http://secret@10.0.0.5/'",
+                "'HTTP':'http://me:secret/2@10.0.0.5/'",
+                "'HTTP':'htp://me:secret@10.0.0.5/'",
+                "'GRPC':'me:secret@10.0.0.5:80'"
+            })
+    void credentialsInATargetAreRefusedAndNotRepeated(String target) {
+        assertThatThrownBy(() -> read("{'Name':'orders','Port':80,'Check':{" + target + "}}"))
+                .hasMessageContaining("a user name or a password")
+                .hasMessageNotContaining("secret");
     }
 
     @ParameterizedTest
@@ -56,7 +81,12 @@ final class PostedServiceTest {
             'Check':{'TCP':'h:1','GRPC':'h:2'}                    | (it has 1: TCP, GRPC)
             'Check':{'GRPC':'h:80'}                               | the Address of the service, 10.0.0.5
             'Check':{'HTTP':'http://localhost/'}                  | the Address of the service, 10.0.0.5
-            'Check':{'HTTP':'http://me:secret@10.0.0.5/'}         | the Address of the service, 10.0.0.5
+            'Check':{'HTTP':'http://localhost:80/a@b'}            | the Address of the service, 10.0.0.5
+            'Adress':'10.0.0.9'                                   | did you mean Address?
+            'Check':{'TTL':'5s','DeregisterCriticalAfter':'5m'}   | did you mean DeregisterCriticalServiceAfter?
+            'Check':{},'Checks':[{'TTL':'5s','check_ids':'a'}]    | did you mean CheckID?
+            'Weights':{'Pasing':5}                                | did you mean Passing?
+            'TaggedAddresses':{'wan':{'Adderss':'h'}}             | did you mean Address?
             'Check':{'TCP':'10.0.0.5'}                            | a port at
             'Check':{'TCP':'10.0.0.5:65536'}                      | a port at
             'Check':{'HTTP':'10.0.0.5/health'}                    | a URL with
