@@ -2,6 +2,7 @@
 package dev.muster.client;
 
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data that the registry adds to a listed instance. Immutable.
@@ -12,7 +13,7 @@ import java.time.Instant;
  * @param createRevision the revision of the registration
  * @param modifyRevision the revision of the last change
  * @param registeredAt when the registration was first accepted, according to the leader's clock
- * @param inMaintenance whether {@linkplain MaintenanceAdmin maintenance} covers the instance, so that its status is {@code DRAINING}
+ * @param statusWithoutMaintenance the status that {@linkplain MaintenanceAdmin maintenance} hides; null if none covers the instance
  */
 public record Listing(
         long lease,
@@ -20,12 +21,17 @@ public record Listing(
         long createRevision,
         long modifyRevision,
         Instant registeredAt,
-        boolean inMaintenance) {
+        @Nullable InstanceStatus statusWithoutMaintenance) {
     /** The value for an instance that was not read from a registry. */
     public static final Listing NONE = new Listing(0, 0, 0, 0, Instant.EPOCH);
 
     /** Creates the data of an instance that is not in maintenance. */
     public Listing(long lease, long incarnation, long createRevision, long modifyRevision, Instant registeredAt) {
-        this(lease, incarnation, createRevision, modifyRevision, registeredAt, false);
+        this(lease, incarnation, createRevision, modifyRevision, registeredAt, null);
+    }
+
+    /** Whether {@linkplain MaintenanceAdmin maintenance} covers the instance, so that its status is {@code DRAINING}. */
+    public boolean inMaintenance() {
+        return statusWithoutMaintenance != null;
     }
 }

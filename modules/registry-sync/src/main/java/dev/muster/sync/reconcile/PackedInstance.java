@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** An instance in a fraction of the memory of a {@link ServiceInstance}, for commands that hold all of a registry. Immutable. */
 public final class PackedInstance {
@@ -29,6 +30,7 @@ public final class PackedInstance {
         instance.metadata().forEach((name, value) -> out.text(name).text(value));
         Listing listing = instance.listing();
         Instant registered = listing.registeredAt();
+        InstanceStatus hidden = listing.statusWithoutMaintenance();
         this.key = instance.key();
         this.values = out.text(instance.zone())
                 .number(instance.weight())
@@ -40,7 +42,7 @@ public final class PackedInstance {
                 .number(listing.modifyRevision())
                 .number(registered.getEpochSecond())
                 .number(registered.getNano())
-                .number(listing.inMaintenance() ? 1 : 0)
+                .number(hidden == null ? 0 : 1 + STATUSES.indexOf(hidden))
                 .packed();
     }
 
@@ -73,6 +75,10 @@ public final class PackedInstance {
                         in.number(),
                         in.number(),
                         Instant.ofEpochSecond(in.number(), in.number()),
-                        in.number() != 0));
+                        optionalStatus(in.integer())));
+    }
+
+    private static @Nullable InstanceStatus optionalStatus(int number) {
+        return number == 0 ? null : STATUSES.get(number - 1);
     }
 }

@@ -24,7 +24,13 @@ final class PackedInstanceTest {
                 "",
                 Map.of("long", "x".repeat(20_000), "empty", ""),
                 InstanceStatus.DRAINING,
-                new Listing(-1, Long.MIN_VALUE, 127, Long.MAX_VALUE, Instant.ofEpochSecond(-5, 999_999_999), true));
+                new Listing(
+                        -1,
+                        Long.MIN_VALUE,
+                        127,
+                        Long.MAX_VALUE,
+                        Instant.ofEpochSecond(-5, 999_999_999),
+                        InstanceStatus.DOWN));
 
         assertThat(new PackedInstance(instance).unpack()).isEqualTo(instance);
     }

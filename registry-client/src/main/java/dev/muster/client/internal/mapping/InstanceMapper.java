@@ -7,10 +7,12 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.Listing;
 import dev.muster.client.ServiceInstance;
 import dev.muster.v1.Instance;
+import dev.muster.v1.Overrides;
 import dev.muster.v1.Status;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Converts service instances to protobuf messages and back. Stateless. */
 public final class InstanceMapper {
@@ -39,8 +41,9 @@ public final class InstanceMapper {
     public static Instance listedInstance(ServiceInstance instance) {
         Listing listing = instance.listing();
         Instance.Builder message = instance(instance, "").toBuilder();
-        if (listing.inMaintenance()) {
-            message.getOverridesBuilder().setMaintenance(true);
+        InstanceStatus hidden = listing.statusWithoutMaintenance();
+        if (hidden != null) {
+            message.getOverridesBuilder().setMaintenance(true).setOwnStatus(status(hidden));
         }
         return message.setLease(listing.lease())
                 .setIncarnation(listing.incarnation())
@@ -87,7 +90,14 @@ public final class InstanceMapper {
                 instance.getCreateRevision(),
                 instance.getModifyRevision(),
                 Instant.ofEpochMilli(instance.getRegisteredAtMillis()),
-                instance.getOverrides().getMaintenance());
+                statusWithoutMaintenance(instance.getOverrides()));
+    }
+
+    private static @Nullable InstanceStatus statusWithoutMaintenance(Overrides overrides) {
+        if (!overrides.getMaintenance()) {
+            return null;
+        }
+        return overrides.hasDrainedBy() ? InstanceStatus.DRAINING : status(overrides.getOwnStatus());
     }
 
     static Status status(InstanceStatus status) {
