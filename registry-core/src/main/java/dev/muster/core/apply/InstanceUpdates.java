@@ -14,7 +14,8 @@ import java.util.TreeMap;
 /**
  * Decides which layer of a {@link LayeredInstance} a request changes. Stateless.
  *
- * <p>Checkers, bridges and {@code muster apply} write back the status that they have read. If that is DRAINING, they do not mean to drain.
+ * <p>Checkers, bridges, and {@code muster apply} of release 0.4.0 write back the status that they have read. If that is DRAINING, they do
+ * not mean to drain.
  */
 final class InstanceUpdates {
     private InstanceUpdates() {}

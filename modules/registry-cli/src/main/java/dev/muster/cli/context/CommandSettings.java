@@ -19,6 +19,7 @@ import java.util.function.Supplier;
  * @param timeout the timeout of each call to the registry
  * @param token the token that identifies the user; empty for none
  * @param tls the certificates for encrypted connections; empty for plaintext
+ * @param clientName the name of its session in events
  */
 public record CommandSettings(
         Endpoints endpoints,
@@ -27,8 +28,21 @@ public record CommandSettings(
         Format format,
         Duration timeout,
         Optional<Supplier<String>> token,
-        Optional<TlsFiles> tls) {
+        Optional<TlsFiles> tls,
+        String clientName) {
     static final String DEFAULT_NAMESPACE = "default";
+
+    /** Creates the settings of a command whose session needs no name of its own. */
+    public CommandSettings(
+            Endpoints endpoints,
+            boolean discovery,
+            String namespace,
+            Format format,
+            Duration timeout,
+            Optional<Supplier<String>> token,
+            Optional<TlsFiles> tls) {
+        this(endpoints, discovery, namespace, format, timeout, token, tls, "muster-cli");
+    }
 
     /** Returns the namespace, or the default namespace if none is set. */
     public String namespaceOrDefault() {
@@ -37,11 +51,16 @@ public record CommandSettings(
 
     /** Returns the same settings for other endpoints. */
     public CommandSettings with(Endpoints newEndpoints, boolean newDiscovery) {
-        return new CommandSettings(newEndpoints, newDiscovery, namespace, format, timeout, token, tls);
+        return new CommandSettings(newEndpoints, newDiscovery, namespace, format, timeout, token, tls, clientName);
     }
 
     /** Returns the same settings with other certificates. */
     public CommandSettings with(Optional<TlsFiles> newTls) {
-        return new CommandSettings(endpoints, discovery, namespace, format, timeout, token, newTls);
+        return new CommandSettings(endpoints, discovery, namespace, format, timeout, token, newTls, clientName);
+    }
+
+    /** Returns the same settings with another name for the session. */
+    CommandSettings named(String newName) {
+        return new CommandSettings(endpoints, discovery, namespace, format, timeout, token, tls, newName);
     }
 }

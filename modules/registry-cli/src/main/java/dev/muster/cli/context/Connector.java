@@ -19,7 +19,7 @@ public interface Connector {
         MusterClient.Builder client = MusterClient.builder()
                 .endpoints(settings.endpoints().addresses().toArray(String[]::new))
                 .discovery(settings.discovery())
-                .clientName("muster-cli")
+                .clientName(settings.clientName())
                 .namespace(settings.namespaceOrDefault())
                 .requestTimeout(settings.timeout())
                 .sessionTtl(sessionTtl);

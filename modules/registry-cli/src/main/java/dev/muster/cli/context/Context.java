@@ -54,6 +54,11 @@ public final class Context {
         return options.resolve(environment, this::warnOnce);
     }
 
+    /** Returns the namespace that the command line selects, whatever the environment has; empty for none. */
+    public String namespaceOption() {
+        return options.namespaceOption();
+    }
+
     private void warnOnce(String warning) {
         if (warnings.add(warning)) {
             console.talk("warning: " + warning);
@@ -91,9 +96,9 @@ public final class Context {
         return Deadline.after(length, nanoTime);
     }
 
-    /** Returns a client whose session has this TTL, and may outlast the command. */
-    public MusterClient connect(Duration sessionTtl) {
-        return connector.connect(settings(), sessionTtl);
+    /** Returns a client whose session has this name and this TTL, and may outlast the command. */
+    public MusterClient connect(String clientName, Duration sessionTtl) {
+        return connector.connect(settings().named(clientName), sessionTtl);
     }
 
     /** Runs work that reports every failure by an exception, closes the client, and returns the exit code of success. */

@@ -101,6 +101,11 @@ public final class GlobalOptions {
         return settings;
     }
 
+    /** Returns the value of {@code --namespace}, or an empty string. */
+    String namespaceOption() {
+        return namespace == null ? "" : namespace;
+    }
+
     private Optional<Supplier<String>> token(Map<String, String> environment, Consumer<String> warnings) {
         return resolve("token-file", tokenFile, environment, "", file -> TokenFile.find(file, environment, warnings));
     }

@@ -8,7 +8,10 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
+import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.ServicePatterns;
+import dev.muster.config.site.Mirrors;
+import dev.muster.sync.reconcile.CatalogReader;
 import dev.muster.sync.sites.CopiedService;
 import dev.muster.sync.sites.Site;
 import dev.muster.sync.sites.SiteFailure;
@@ -18,6 +21,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Asks each site what a mirror would copy, and names what is probably a mistake in the file. Use it once. */
 final class DryRun {
@@ -47,6 +51,8 @@ final class DryRun {
                     ExitCode.UNREACHABLE,
                     "no node of the local cluster answers, so it is unknown whether the sites are other clusters;"
                             + " check --endpoints");
+        } else {
+            sites.all().forEach(this::warnOfOwnInstances);
         }
         clients.forEach(this::ask);
         if (code == ExitCode.OK) {
@@ -54,6 +60,23 @@ final class DryRun {
         }
         context.output().list(CopiedServiceView.COLUMNS, all, () -> CopiedServiceView.document(all));
         return code;
+    }
+
+    private void warnOfOwnInstances(Site site) {
+        String subject = "the name of the site " + site.name();
+        try {
+            context.callWithClient(client -> firstOwnInstance(new CatalogReader(client), site))
+                    .ifPresent(own -> warn(subject, site.sharedNamespace(own.key())));
+        } catch (MusterException e) {
+            warn(subject, "it is unknown whether a local namespace has this name: " + e.detail());
+        }
+    }
+
+    private static Optional<ServiceInstance> firstOwnInstance(CatalogReader local, Site site) {
+        return local.ofServices(local.services("")
+                        .filter(service -> site.originalOf(service).isPresent()))
+                .filter(instance -> Mirrors.origin(instance.metadata()).isEmpty())
+                .findFirst();
     }
 
     private void ask(Site site, MusterClient client) {

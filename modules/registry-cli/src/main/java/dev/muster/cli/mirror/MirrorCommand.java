@@ -30,6 +30,8 @@ import picocli.CommandLine.Parameters;
                         + "local cluster, the file names the others. 'muster access mirror' creates a token there. "
                         + "Runs until Ctrl-C, and leaves the copies to the next mirror.")
 public final class MirrorCommand implements Callable<Integer> {
+    private static final String CLIENT_NAME = "muster-mirror";
+
     private final Context context;
 
     @Parameters(
@@ -72,7 +74,7 @@ public final class MirrorCommand implements Callable<Integer> {
                 .endpoints(site.endpoints().toArray(String[]::new))
                 .discovery(false)
                 .requestTimeout(context.settings().timeout())
-                .clientName("muster-mirror");
+                .clientName(CLIENT_NAME);
         site.token().ifPresent(client::token);
         site.tls().ifPresent(client::tls);
         try {
@@ -85,7 +87,7 @@ public final class MirrorCommand implements Callable<Integer> {
 
     private ExitCode run(Sites sites, Map<Site, MusterClient> clients) {
         // Never closed: the copies would end with its session.
-        MusterClient local = context.connect(sites.stale());
+        MusterClient local = context.connect(CLIENT_NAME, sites.stale());
         try (RunningMirror mirror =
                 new RunningMirror(sites, local, site -> Objects.requireNonNull(clients.get(site)), context::log)) {
             context.stop().await(mirror.failure(), StopSignal.UNLIMITED);

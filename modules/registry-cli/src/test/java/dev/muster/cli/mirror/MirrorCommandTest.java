@@ -53,6 +53,35 @@ final class MirrorCommandTest {
     }
 
     @Test
+    void ownInstancesInANamespaceForCopiesAreAWarningOfDryRunAndMirror() throws IOException {
+        String file = export().toString();
+        List<MusterClient> clients = new CopyOnWriteArrayList<>();
+        try (TestRegistry home = TestRegistry.own()) {
+            ServiceInstance own = ServiceInstance.of("pay", "p1").endpoint("http", "127.0.0.1", 80);
+            home.client.writeDirect(Change.register(own.namespace("eastern")));
+            home.client.writeDirect(Change.register(own.namespace("east").metadata("muster.owner", "mirror:east")));
+            home.client.writeDirect(Change.register(own.namespace("east-eu")));
+            String warning = "warning: the name of the site east: the own instance east-eu/pay/p1 is in a namespace";
+
+            Shell.Run dryRun = home.shell().run("mirror", "--dry-run", file);
+            assertThat(dryRun.exitCode()).isZero();
+            assertThat(dryRun.talk()).contains(warning).containsOnlyOnce("the own instance");
+
+            Shell shell = home.shell();
+            shell.connector = (settings, ttl) -> {
+                clients.add(Connector.connectToRegistry(settings, ttl));
+                return clients.get(0);
+            };
+            CompletableFuture<Shell.Run> mirror = shell.start("mirror", file);
+            await().until(() -> home.shell().run("status").talk().contains("shop/orders is served from east"));
+            shell.stop.request();
+            assertThat(mirror.join().talk()).contains(warning).containsOnlyOnce("the own instance");
+            assertThat(home.shell().run("events", "ls", "-w", "json").data()).contains("muster-mirror");
+            clients.forEach(MusterClient::close);
+        }
+    }
+
+    @Test
     void dryRunDoesNotPassWithoutTheLocalCluster() throws IOException {
         Shell.Run run = other.shell()
                 .run("mirror", "--dry-run", export().toString(), "--endpoints=127.0.0.1:" + FreePorts.next());

@@ -136,12 +136,21 @@ public final class Mirror {
             source.site().originalOf(service).ifPresent(original -> {
                 source.track(original, now);
                 changedAt(source, original);
+                warnOfOwnInstances(source.site(), service, now);
             });
         }
         if (failovers.observe(service, now)) {
             compareSoon(Failovers.REPORTS);
         }
         compareSoon(service);
+    }
+
+    private void warnOfOwnInstances(Site site, ServiceName forCopies, long now) {
+        local.known(forCopies).stream()
+                .filter(instance -> !Copies.isCopy(instance))
+                .findFirst()
+                .ifPresent(
+                        own -> log.warn("the name of the site " + site.name(), site.sharedNamespace(own.key()), now));
     }
 
     private void changedAt(Source source, ServiceName service) {

@@ -3,6 +3,7 @@ package dev.muster.sync.reconcile;
 
 import com.google.common.collect.Lists;
 import dev.muster.client.Consistency;
+import dev.muster.client.InstanceStatus;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;
@@ -14,7 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
-/** Reads the instances of many services, whatever their status is. Each read is linearizable, the whole is not atomic. Thread-safe. */
+/**
+ * Reads the instances of many services, whatever their status is. Each read is linearizable, the whole is not atomic. Thread-safe.
+ *
+ * <p>An instance in maintenance has the status that the maintenance hides. A writer that sent {@code DRAINING} back would drain the
+ * instance for good if the maintenance ended between read and write.
+ */
 public final class CatalogReader {
     private static final int MAX_LOOKUPS_IN_FLIGHT = 8;
 
@@ -34,13 +40,15 @@ public final class CatalogReader {
         return ofServices(services(namespace));
     }
 
-    Stream<ServiceName> services(String namespace) {
+    /** Returns the services outside of {@link Reserved} namespaces. {@code namespace} is empty for all. */
+    public Stream<ServiceName> services(String namespace) {
         return client.services(namespace, Consistency.LINEARIZABLE)
                 .filter(service -> !Reserved.isNamespace(service.namespace()))
                 .map(service -> new ServiceName(service.namespace(), service.service()));
     }
 
-    Stream<ServiceInstance> ofServices(Stream<ServiceName> services) {
+    /** Like {@link #instances}, for these services. */
+    public Stream<ServiceInstance> ofServices(Stream<ServiceName> services) {
         return lookUp(services.distinct()
                 .map(name -> LookupQuery.of(name.service()).namespace(name.namespace()))
                 .toList());
@@ -61,8 +69,15 @@ public final class CatalogReader {
             List<CompletableFuture<LookupResult>> answers = group.stream()
                     .map(query -> client.lookupAsync(query.withNotServing()))
                     .toList();
-            return answers.stream().flatMap(answer -> join(answer).instances().stream());
+            return answers.stream()
+                    .flatMap(answer -> join(answer).instances().stream())
+                    .map(CatalogReader::withoutMaintenance);
         });
+    }
+
+    private static ServiceInstance withoutMaintenance(ServiceInstance listed) {
+        InstanceStatus hidden = listed.listing().statusWithoutMaintenance();
+        return hidden == null ? listed : listed.status(hidden);
     }
 
     private static LookupResult join(CompletableFuture<LookupResult> answer) {

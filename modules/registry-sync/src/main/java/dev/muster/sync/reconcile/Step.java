@@ -3,9 +3,11 @@ package dev.muster.sync.reconcile;
 
 import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
+import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.Listing;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.check.CheckResult;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -86,12 +88,20 @@ public final class Step {
 
     private Change replacement(Listing listing, ServiceInstance wanted) {
         if (!isUpdate) {
-            return new Change.Register(ZeroWeight.encode(wanted), listing.incarnation());
+            return new Change.Register(ZeroWeight.encode(withoutOutdatedPass(listing, wanted)), listing.incarnation());
         }
         InstanceUpdate update = InstanceUpdate.none()
                 .status(wanted.status())
                 .weight(wanted.weight())
                 .metadata(wanted.metadata());
         return new Change.Update(key, update, listing.incarnation(), listing.modifyRevision());
+    }
+
+    /** During maintenance, checkers record a failure but set no status. The registration may arrive after the maintenance. */
+    private static ServiceInstance withoutOutdatedPass(Listing listing, ServiceInstance wanted) {
+        boolean isOutdated = listing.inMaintenance()
+                && wanted.status() == InstanceStatus.UP
+                && wanted.metadata().containsKey(CheckResult.METADATA_KEY);
+        return isOutdated ? wanted.status(InstanceStatus.STARTING) : wanted;
     }
 }

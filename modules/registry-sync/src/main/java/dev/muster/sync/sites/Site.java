@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.sites;
 
+import dev.muster.client.InstanceKey;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.core.name.ServiceName;
 import dev.muster.sync.reconcile.Reserved;
@@ -39,6 +40,19 @@ public record Site(
     public ServiceName copyOf(ServiceName original) {
         boolean isDefault = original.namespace().equals(ServiceName.DEFAULT_NAMESPACE);
         return new ServiceName(isDefault ? name : name + "-" + original.namespace(), original.service());
+    }
+
+    /** Whether this local namespace is one for the copies of the site. So are all that match it, if it is a pattern. */
+    boolean claims(String namespace) {
+        return originalOf(new ServiceName(namespace, "any")).isPresent();
+    }
+
+    /** Says why an instance that is no copy should not be in a namespace for the copies of the site. */
+    public String sharedNamespace(InstanceKey own) {
+        return "the own instance " + own
+                + " is in a namespace for the copies of this site, so its callers can get those, too,"
+                + " and no failover rule applies (expected: no own instances in the namespaces " + name + " and " + name
+                + "-*); give the site another name";
     }
 
     /** The reverse of {@link #copyOf}; empty for other local services. */

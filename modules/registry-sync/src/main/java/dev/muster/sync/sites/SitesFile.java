@@ -181,10 +181,23 @@ public final class SitesFile {
                 && rules.stream().anyMatch(rule -> rule.services().equals(services))) {
             all.addProblem(pattern, "has a rule in another spelling (expected: one rule)");
         }
+        services.patterns().forEach(each -> warnOfCopies(all, pattern, each.substring(0, each.indexOf('/'))));
         int below = all.isSection(pattern)
                 ? below(all.section(pattern).orElseThrow())
                 : all.get(pattern, 1, SitesFile::always);
         rules.add(new FailoverRule(services, below));
+    }
+
+    /** Only a warning, because the other rules of the file work. */
+    private void warnOfCopies(Section all, String pattern, String namespace) {
+        sites.stream()
+                .filter(site -> site.claims(namespace))
+                .forEach(site -> problems.warn(
+                        all.lineOf(pattern),
+                        "failover." + pattern + ": this rule is never used, because the namespaces " + site.name()
+                                + " and "
+                                + site.name() + "-* are for the copies of the site " + site.name()
+                                + "; give the site another name"));
     }
 
     private static int below(Section rule) {

@@ -40,6 +40,19 @@ final class SitesFileTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"east/a, 1", "east-eu/a, 1", "east-*/a, 1", "east*/a, 0", "eastern/a, 0", "*/a, 0", "east-default/a, 0"
+    })
+    void ruleForANamespaceOfCopiesIsAWarning(String pattern, int warnings) throws IOException {
+        assertThat(read("sites: [{name: east, endpoints: ['e1:7440'], services: ['*/*']}]; failover: {'" + pattern
+                        + "': always}"))
+                .isPresent();
+
+        assertThat(problems.warnings())
+                .hasSize(warnings)
+                .allMatch(line -> line.contains("never used") && line.endsWith("[sites.yaml:2]"));
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             ""                                                       | not a block
             sites: []                                                | sites: 0 (expected: 1 to 16
