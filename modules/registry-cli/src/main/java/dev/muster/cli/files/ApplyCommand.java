@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.files;
 
+import dev.muster.cli.checker.MissingCheckers;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
@@ -9,9 +10,9 @@ import dev.muster.cli.output.PlanView;
 import dev.muster.client.MusterException;
 import dev.muster.sync.file.InstanceFiles;
 import dev.muster.sync.reconcile.CatalogReader;
+import dev.muster.sync.reconcile.Mode;
 import dev.muster.sync.reconcile.Plan;
 import dev.muster.sync.reconcile.Reconciler;
-import dev.muster.sync.reconcile.Reconciler.Permit;
 import dev.muster.sync.reconcile.Reconciliation;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,8 +51,17 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(names = "--prune", description = "Removes the instances of the files' owners that no given file has.")
     private boolean prune;
 
-    @Option(names = "--yes", description = "With --prune: allows removing more than half of an owner's instances.")
+    @Option(
+            names = "--yes",
+            description =
+                    "With --prune: allows removing more than half of an owner's instances, a check that fails, and a "
+                            + "whole service although an entry of a folder was skipped.")
     private boolean yes;
+
+    @Option(
+            names = "--keep-services",
+            description = "With --prune: refuses to remove the last instance of a service, also with --yes.")
+    private boolean keepServices;
 
     @Option(
             names = "--adopt",
@@ -64,13 +74,15 @@ public final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Reconciler reconciler = read().reconciler(permits());
+        Reconciler reconciler = read().reconciler(modes());
         return context.withClient(client -> {
                     Reconciliation run =
                             new Reconciliation(reconciler, new CatalogReader(client), client::writeAllDirect);
                     Plan plan = dryRun ? run.compare() : write(run);
                     if (dryRun || plan.obstacles().isEmpty()) {
                         show(plan);
+                        warn(plan.warnings());
+                        warn(MissingCheckers.of(client, plan.steps().stream().flatMap(step -> step.after().stream())));
                     }
                     failIfAny(plan.obstacles(), ExitCode.REFUSED, progress(run));
                     return dryRun && !plan.steps().isEmpty() ? ExitCode.DIFFERS : ExitCode.OK;
@@ -88,22 +100,26 @@ public final class ApplyCommand implements Callable<Integer> {
                 default -> files.add(Path.of(place));
             }
         }
+        files.skipped().forEach(context.console()::talk);
         failIfAny(files.problems(), ExitCode.INVALID, "nothing was written");
         return files;
     }
 
-    private Set<Permit> permits() {
-        Set<Permit> permits = EnumSet.noneOf(Permit.class);
+    private Set<Mode> modes() {
+        Set<Mode> modes = EnumSet.noneOf(Mode.class);
         if (adopt) {
-            permits.add(Permit.ADOPT);
+            modes.add(Mode.ADOPT);
         }
         if (prune) {
-            permits.add(Permit.PRUNE);
+            modes.add(Mode.PRUNE);
         }
         if (yes) {
-            permits.add(Permit.PRUNE_MOST);
+            modes.add(Mode.CONFIRMED);
         }
-        return permits;
+        if (keepServices) {
+            modes.add(Mode.KEEP_SERVICES);
+        }
+        return modes;
     }
 
     private Plan write(Reconciliation run) {
@@ -136,6 +152,15 @@ public final class ApplyCommand implements Callable<Integer> {
             int more = plan.surplus().size() - 1;
             output.talk("listed, but not in these files: " + plan.surplus().get(0)
                     + (more == 0 ? "" : " and " + more + " more") + "; see --prune --dry-run");
+        }
+    }
+
+    private void warn(List<String> warnings) {
+        warnings.stream()
+                .limit(MAX_PROBLEMS_SHOWN)
+                .forEach(line -> context.console().talk("warning: " + line));
+        if (warnings.size() > MAX_PROBLEMS_SHOWN) {
+            context.console().talk("and " + (warnings.size() - MAX_PROBLEMS_SHOWN) + " more warnings");
         }
     }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         name = "export",
         header = "Prints the instances without a lease as a file for apply.",
         description =
-                "Prints one YAML document for each owner, without statuses and results of checks. Includes all namespaces, unless --namespace is given.")
+                "Prints one YAML document for each owner, without statuses and results of checks. Includes all namespaces, unless --namespace selects one; without --owner, MUSTER_NAMESPACE does so, too.")
 public final class ExportCommand implements Callable<Integer> {
     private final Context context;
 
@@ -38,13 +38,17 @@ public final class ExportCommand implements Callable<Integer> {
     public Integer call() {
         Predicate<ServiceInstance> selected = ofOwner().and(Export::includes);
         Output output = context.output();
+        // An owner spans all namespaces, and so does apply --prune.
+        String namespace = owner == null ? context.settings().namespace() : context.namespaceOption();
         Export export = context.callWithClient(client -> new Export(
-                new CatalogReader(client)
-                        .instances(context.settings().namespace())
-                        .filter(selected),
+                new CatalogReader(client).instances(namespace).filter(selected),
                 line -> output.talk("warning: " + line)));
+        if (!namespace.isEmpty() && !export.isEmpty()) {
+            output.talk("note: this is only the namespace " + namespace
+                    + "; 'apply --prune' of it removes what its owners have in other namespaces");
+        }
         if (context.settings().format() == Format.JSON) {
-            output.document(Map.of("documents", export.documents()));
+            output.document(Map.of(Export.DOCUMENTS, export.documents()));
         } else if (export.isEmpty()) {
             output.talk("there are no instances " + (owner == null ? "without a lease" : "of the owner " + owner));
         } else {

@@ -57,7 +57,7 @@ public final class TerminalText {
 
     /**
      * Returns whether a character is a control, an invisible format character (this includes all bidirectional
-     * controls), a line or paragraph separator, or an unpaired surrogate.
+     * controls), a line or paragraph separator, an unpaired surrogate, or one of the two characters that YAML excludes besides.
      */
     private static boolean isUnsafe(int codePoint) {
         return switch (Character.getType(codePoint)) {
@@ -66,7 +66,7 @@ public final class TerminalText {
                     Character.LINE_SEPARATOR,
                     Character.PARAGRAPH_SEPARATOR,
                     Character.SURROGATE -> true;
-            default -> false;
+            default -> codePoint == 0xfffe || codePoint == 0xffff;
         };
     }
 }

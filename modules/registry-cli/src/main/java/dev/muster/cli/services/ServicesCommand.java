@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.services;
 
+import dev.muster.cli.checker.MissingCheckers;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.Converters.Target;
@@ -26,6 +27,7 @@ import dev.muster.config.DurationText;
 import dev.muster.host.StopSignal;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -169,6 +171,9 @@ public final class ServicesCommand {
         return context.withClient(client -> {
                     WriteResult result = client.writeDirect(Change.register(wanted));
                     showRegistered(key, result);
+                    MissingCheckers.of(
+                                    client, Stream.of(wanted.namespace(full(key).namespace())))
+                            .forEach(warning -> context.output().talk("warning: " + warning));
                     return ExitCode.OK;
                 })
                 .number();

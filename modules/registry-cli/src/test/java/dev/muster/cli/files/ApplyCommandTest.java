@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ApplyCommandTest {
     private static final String CHECK = "check: {tcp: sql}";
@@ -46,7 +50,7 @@ final class ApplyCommandTest {
     void secondApplyMakesNoRevisionAndNoEvent() throws IOException {
         try (TestRegistry quiet = TestRegistry.own()) {
             String file = write(owner, item("a", CHECK), item("b", "weight: 5")).toString();
-            assertThat(quiet.shell().run("apply", "-f", file).talk()).startsWith("2 added");
+            assertThat(quiet.shell().run("apply", "-f", file).talk()).contains("2 added");
             Position position = quiet.client.lookup("db").position();
             long events = quiet.client.events().list(EventQuery.all()).count();
 
@@ -189,6 +193,164 @@ final class ApplyCommandTest {
 
         apply(one, "--prune", "--yes");
         assertThat(listed()).extracting(ServiceInstance::id).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pay.yam", "pay.yaml.tmpl", ".pay.yaml", "old/pay.yaml"})
+    void skippedEntryIsNamedAndKeepsItsServiceUntilYes(String name) throws IOException {
+        declare(item("a", ""));
+        Path moved = folder.resolve(name);
+        Files.createDirectories(moved.getParent());
+        Files.move(folder.resolve(owner + ".yaml"), moved);
+        write(owner, item("a", "").replace("DB", "cache"));
+        String skipped = "skipped " + folder.resolve(Path.of(name).getName(0));
+
+        for (Run run : List.of(apply(folder, "--prune"), apply(folder, "--prune", "--dry-run"))) {
+            assertThat(run.exitCode()).isEqualTo(4);
+            assertThat(run.talk()).contains(skipped, "/db: this removes the service", "--yes", "nothing was written");
+        }
+        assertThat(apply(folder).talk()).contains(skipped, "1 added");
+        assertThat(apply(folder, moved.toString(), "--prune").exitCode()).isZero();
+        assertThat(listed()).hasSize(1);
+
+        assertThat(apply(folder, "--prune", "--yes").talk()).contains("1 removed");
+        assertThat(listed()).isEmpty();
+    }
+
+    @Test
+    void entryThatIsGivenByItselfIsNotSkipped() throws IOException {
+        Path inner = Files.createDirectory(folder.resolve("inner"));
+        Files.move(write(owner, item("a", "")), inner.resolve("a.yaml"));
+        Path odd = Files.move(write(owner, item("b", "")), folder.resolve("b.conf"));
+        write(owner, item("c", ""));
+
+        assertThat(apply(folder, inner + "/.", odd.toString()).talk()).startsWith("3 added");
+    }
+
+    @Test
+    void pruneWarnsOfAnEmptiedServiceAndKeepServicesRefuses() throws IOException {
+        declare(item("a", ""), item("b", ""));
+        assertThat(apply(write(owner, item("c", "")), "--prune", "--keep-services"))
+                .extracting(Run::exitCode, Run::talk)
+                .containsExactly(0, "1 added, 0 changed, 2 removed, 0 unchanged\n");
+        Path none = write(owner);
+
+        Run refused = apply(none, "--prune", "--keep-services", "--yes");
+        assertThat(refused.exitCode()).isEqualTo(4);
+        assertThat(refused.talk()).contains("/db: this removes the service", "--keep-services");
+        assertThat(listed()).hasSize(1);
+
+        Run released = apply(none, "--prune");
+        assertThat(released.exitCode()).isZero();
+        assertThat(released.talk()).contains("warning: " + registry.namespace + "/db: this removes the service");
+        assertThat(listed()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"file:other, 0", "mirror:east, 4"})
+    void instancesOfOthersKeepAServiceButCopiesDoNot(String other, int exitCode) throws IOException {
+        declare(item("a", ""));
+        registry.client.writeDirect(Change.register(instance("b").metadata("muster.owner", other)));
+
+        assertThat(apply(write(owner), "--prune", "--keep-services").exitCode()).isEqualTo(exitCode);
+    }
+
+    @ParameterizedTest
+    @EnumSource(InstanceStatus.class)
+    void pruneRemovesAFailingCheckOnlyWithYes(InstanceStatus status) throws IOException {
+        declare(item("a", CHECK));
+        setResult(status);
+        ServiceInstance before = first();
+        Path cut = write(owner, item("a", ""));
+
+        Run refused = apply(cut, "--prune");
+        assertThat(refused.exitCode()).isEqualTo(4);
+        assertThat(refused.talk()).contains("/db/a: this removes a check that fails (timeout, seen by alpha)", "--yes");
+        assertThat(first()).isEqualTo(before);
+
+        assertThat(apply(cut, "--prune", "--yes").talk()).contains("warning: ", "1 changed");
+        assertThat(first().metadata()).containsOnlyKeys("muster.owner");
+    }
+
+    @Test
+    void checkThatHasNotRunIsRemovedWithAWarning() throws IOException {
+        declare(item("a", CHECK), item("b", CHECK));
+        shell.run("services", "update", "db/b", "--status", "up");
+
+        Run run = apply(write(owner, item("a", ""), item("b", "")), "--prune");
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.talk())
+                .contains("/db/a: this removes a check that has not passed yet")
+                .doesNotContain("/db/b");
+    }
+
+    @Test
+    void exportOfAnOwnerHasAllNamespacesUnlessTheOptionSelectsOne() throws IOException {
+        declare(item("a", ""), item("b", "namespace: " + owner + "-2"));
+
+        Run all = shell.run("export", "--owner", owner);
+        assertThat(all.talk()).isEmpty();
+        assertThat(apply(Files.writeString(folder.resolve("export"), all.data()), "--prune"))
+                .isEqualTo(new Run(0, "", "0 added, 0 changed, 0 removed, 2 unchanged\n"));
+
+        for (Run part : List.of(shell.run("export", "--owner", owner, "--namespace", owner), shell.run("export"))) {
+            assertThat(part.data()).contains("id: a").doesNotContain("id: b");
+            assertThat(part.talk()).contains("only the namespace " + owner, "--prune");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"table", "simple", "json"})
+    void exportInAnyFormatAppliesWithoutAChange(String format) throws IOException {
+        declare(item("a", CHECK + ", weight: 7, version: 16.10"));
+        apply(write(owner + "-2", item("b", "")));
+        int[] odd = {0xa0, 0xad, 0xfffe, 0xffff, 0x1f600, 0xe0001};
+        Map<String, String> texts = Stream.concat(
+                        Stream.of("no", "<<", "null", "010", "a/b<&>'\"\\", "k".repeat(120) + ": #"),
+                        IntStream.of(odd).mapToObj(each -> "a " + Character.toString(each) + " b"))
+                .collect(Collectors.toMap(text -> text, text -> text));
+        registry.client.writeDirect(
+                Change.update(first().key(), InstanceUpdate.none().metadata(texts)));
+
+        Path file = Files.writeString(
+                folder.resolve("export"), shell.run("export", "-w", format).data());
+
+        assertThat(apply(file, "--prune").talk()).isEqualTo("0 added, 0 changed, 0 removed, 2 unchanged\n");
+    }
+
+    @Test
+    void emptyExportAsJsonAppliesAndPrunesNothing() throws IOException {
+        String json = shell.run("export", "-w", "json").data();
+        declare(item("a", ""));
+
+        assertThat(apply(Files.writeString(folder.resolve("export"), json), "--prune"))
+                .isEqualTo(new Run(0, "", "0 added, 0 changed, 0 removed, 0 unchanged\n"));
+    }
+
+    @Test
+    void newCheckThatNoCheckerRunsIsAWarning() throws IOException {
+        ServiceInstance checker = ServiceInstance.of("checker." + owner, "c1")
+                .namespace("muster")
+                .endpoint("none", "localhost", 1)
+                .metadata("services", owner + "/db");
+        registry.client.register(checker);
+        String covered = item("a", "check: {tcp: sql, group: " + owner + "}");
+        assertThat(apply(write(owner, covered)).talk()).doesNotContain("warning");
+
+        Run run = apply(
+                write(owner, covered.replace("DB", "cache"), item("b", "check: {tcp: sql, group: defualt}")),
+                "--dry-run");
+
+        assertThat(run.exitCode()).isEqualTo(10);
+        assertThat(run.talk())
+                .contains(
+                        "warning: no checker of the group " + owner + " runs the check of " + owner + "/cache/a",
+                        "warning: no checker of the group defualt runs the check of " + owner + "/db/b");
+        Run registered = shell.run(
+                "services", "register", "db/c", "--endpoint=sql=tcp://h:1", "--check=tcp=sql", "--check=group=defualt");
+        assertThat(registered.exitCode()).isZero();
+        assertThat(registered.talk()).contains("no checker of the group defualt");
     }
 
     @Test

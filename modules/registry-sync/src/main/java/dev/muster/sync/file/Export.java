@@ -22,14 +22,15 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.common.NonPrintableStyle;
-import org.snakeyaml.engine.v2.resolver.ScalarResolver;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
  * Turns listed instances into documents that {@link InstanceFiles} reads. Equal instances give equal texts. It takes all instances
  * before it writes the first, so a failed read leaves no part of a file. Immutable.
  */
 public final class Export {
+    /** JSON has only one document in a text, so this key has the list of the {@link #documents}. */
+    public static final String DOCUMENTS = "documents";
+
     /** The owner in the document for instances that have none. */
     private static final String NO_OWNER = "exported";
 
@@ -103,7 +104,7 @@ public final class Export {
 
     private Dump dump() {
         DumpSettings settings = DumpSettings.builder()
-                .setSchema(new SchemaWithOneResolver())
+                .setSchema(new PortableSchema())
                 .setDefaultFlowStyle(FlowStyle.BLOCK)
                 .setIndicatorIndent(2)
                 .setIndentWithIndicator(true)
@@ -145,15 +146,5 @@ public final class Export {
         }
         item.values().removeIf(value -> value.equals("") || value.equals(Map.of()));
         return item;
-    }
-
-    /** The serializer asks for the resolver twice for each scalar, and {@link CoreSchema} builds a new one each time. */
-    private static final class SchemaWithOneResolver extends CoreSchema {
-        private final ScalarResolver resolver = super.getScalarResolver();
-
-        @Override
-        public ScalarResolver getScalarResolver() {
-            return resolver;
-        }
     }
 }

@@ -8,9 +8,9 @@ import dev.muster.config.Yaml;
 import dev.muster.config.document.Problems;
 import dev.muster.config.document.Section;
 import dev.muster.core.name.ServiceName;
+import dev.muster.sync.reconcile.Mode;
 import dev.muster.sync.reconcile.Owner;
 import dev.muster.sync.reconcile.Reconciler;
-import dev.muster.sync.reconcile.Reconciler.Permit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -41,6 +41,8 @@ public final class InstanceFiles {
     private final List<Declaration> declarations = new ArrayList<>();
     private final Map<InstanceKey, String> places = new HashMap<>();
     private final List<Problems> problemsOfFiles = new ArrayList<>();
+    private final Set<Path> visited = new HashSet<>();
+    private final List<Path> passedOver = new ArrayList<>();
 
     /**
      * Creates an empty collection.
@@ -58,12 +60,10 @@ public final class InstanceFiles {
             addFile(place);
             return;
         }
+        visited.add(identity(place));
         try (Stream<Path> entries = Files.list(place)) {
-            List<Path> files = entries.filter(file -> FILE_NAME
-                            .matcher(String.valueOf(file.getFileName()))
-                            .matches())
-                    .sorted()
-                    .toList();
+            List<Path> files = new ArrayList<>();
+            entries.sorted().forEachOrdered(entry -> (hasFileName(entry) ? files : passedOver).add(entry));
             if (files.isEmpty()) {
                 problemsOf(place.toString()).add("no file to read in this folder (expected: *.yaml, *.yml or *.json)");
             }
@@ -81,7 +81,7 @@ public final class InstanceFiles {
             for (Node root : Yaml.readAll(input)) {
                 if (!(root instanceof ScalarNode scalar && scalar.getValue().isEmpty())) {
                     isEmpty = false;
-                    addDocument(name, root, problems);
+                    addRoot(name, root, problems);
                 }
             }
             if (isEmpty) {
@@ -102,19 +102,48 @@ public final class InstanceFiles {
                 .toList();
     }
 
+    /** Returns one line for each entry of a folder that was not read, unless it was added by itself. */
+    public List<String> skipped() {
+        return passedOver.stream()
+                .filter(entry -> !visited.contains(identity(entry)))
+                .map(entry -> "skipped " + entry + ": " + reasonToSkip(entry))
+                .distinct()
+                .toList();
+    }
+
     /**
      * Returns the comparison with all that was added.
      *
      * @throws IllegalStateException if there are {@link #problems}
      */
-    public Reconciler reconciler(Set<Permit> permits) {
+    public Reconciler reconciler(Set<Mode> modes) {
         if (!problems().isEmpty()) {
             throw new IllegalStateException("the files are faulty: " + problems());
         }
-        return new Reconciler(owners, declarations, permits);
+        Set<Mode> all = new HashSet<>(modes);
+        if (!skipped().isEmpty()) {
+            all.add(Mode.INPUT_SKIPPED);
+        }
+        return new Reconciler(owners, declarations, all);
+    }
+
+    private static boolean hasFileName(Path entry) {
+        return FILE_NAME.matcher(String.valueOf(entry.getFileName())).matches();
+    }
+
+    private static String reasonToSkip(Path entry) {
+        if (String.valueOf(entry.getFileName()).startsWith(".")) {
+            return "it is hidden";
+        }
+        return Files.isDirectory(entry) ? "it is a subfolder" : "its name does not end with .yaml, .yml or .json";
+    }
+
+    private static Path identity(Path place) {
+        return place.toAbsolutePath().normalize();
     }
 
     private void addFile(Path file) {
+        visited.add(identity(file));
         try (InputStream input = Files.newInputStream(file)) {
             add(file.toString(), input);
         } catch (IOException e) {
@@ -122,12 +151,20 @@ public final class InstanceFiles {
         }
     }
 
-    private void addDocument(String name, Node root, Problems problems) {
+    private void addRoot(String name, Node root, Problems problems) {
         if (!(root instanceof MappingNode mapping)) {
             problems.add(Section.line(root), "not a block " + CONTENT);
             return;
         }
         Section top = new Section(mapping, UnaryOperator.identity(), problems);
+        if (top.keys().equals(List.of(Export.DOCUMENTS))) {
+            top.forEachSection(Export.DOCUMENTS, document -> addDocument(name, document, problems));
+        } else {
+            addDocument(name, top, problems);
+        }
+    }
+
+    private void addDocument(String name, Section top, Problems problems) {
         Stream.of("owner", "instances")
                 .filter(key -> !top.has(key))
                 .forEach(key -> top.addProblem(key, "missing " + CONTENT));

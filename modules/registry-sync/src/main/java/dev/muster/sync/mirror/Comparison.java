@@ -4,10 +4,10 @@ package dev.muster.sync.mirror;
 import dev.muster.client.Change;
 import dev.muster.client.ServiceInstance;
 import dev.muster.sync.reconcile.InstanceRules;
+import dev.muster.sync.reconcile.Mode;
 import dev.muster.sync.reconcile.Owner;
 import dev.muster.sync.reconcile.Plan;
 import dev.muster.sync.reconcile.Reconciler;
-import dev.muster.sync.reconcile.Reconciler.Permit;
 import dev.muster.sync.reconcile.Step;
 import dev.muster.sync.reconcile.Wanted;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.Set;
  * @param omissions a line for each instance that is left out
  */
 record Comparison(List<Change> changes, List<String> omissions) {
-    private static final Set<Permit> PERMITS = Set.of(Permit.ADOPT, Permit.PRUNE, Permit.PRUNE_MOST);
+    private static final Set<Mode> MODES = Set.of(Mode.ADOPT, Mode.PRUNE, Mode.CONFIRMED);
 
     /** The mirror owns all values, so none of the listed instance stays. */
     private record Exactly(ServiceInstance fresh) implements Wanted {
@@ -54,7 +54,7 @@ record Comparison(List<Change> changes, List<String> omissions) {
                     text -> omissions.add(instance.key() + " is not written: " + text),
                     () -> possible.add(new Exactly(instance)));
         }
-        Plan plan = new Reconciler(owners, possible, PERMITS, lease).plan(listed.stream());
+        Plan plan = new Reconciler(owners, possible, MODES, lease).plan(listed.stream());
         return plan.obstacles().isEmpty()
                 ? new Comparison(plan.steps().stream().map(Step::change).toList(), omissions)
                 : new Comparison(List.of(), plan.obstacles());

@@ -11,13 +11,16 @@ import java.util.List;
  * @param unchanged the number of wanted instances that need no change
  * @param surplus the instances of the owners that are not wanted, but stay
  * @param obstacles the reasons why nothing may be written, one line each
+ * @param warnings the changes that are allowed, but may be accidents, one line each
  */
-public record Plan(List<Step> steps, int unchanged, List<InstanceKey> surplus, List<String> obstacles) {
+public record Plan(
+        List<Step> steps, int unchanged, List<InstanceKey> surplus, List<String> obstacles, List<String> warnings) {
     /** Copies the lists. */
     public Plan {
         steps = List.copyOf(steps);
         surplus = List.copyOf(surplus);
         obstacles = List.copyOf(obstacles);
+        warnings = List.copyOf(warnings);
     }
 
     public long count(Step.Kind kind) {

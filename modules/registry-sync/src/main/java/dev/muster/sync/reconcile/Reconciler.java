@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.sync.reconcile;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
 import dev.muster.core.name.ServiceName;
@@ -22,27 +20,14 @@ import java.util.stream.Stream;
  * registered for itself, and keeps incarnations, so that nothing is fenced. Immutable.
  */
 public final class Reconciler {
-    /** Removing more than half of fewer instances is everyday work. */
-    private static final int MIN_GUARDED_INSTANCES = 4;
-
-    /** What may happen beyond adding and changing own instances. */
-    public enum Permit {
-        /** Take over wanted instances that have another owner, or none. */
-        ADOPT,
-        /** Remove own instances that are not wanted. */
-        PRUNE,
-        /** With {@link #PRUNE}: remove even more than half of an owner's instances. */
-        PRUNE_MOST
-    }
-
     private final Set<Owner> owners;
     private final Map<InstanceKey, Wanted> wanted = new LinkedHashMap<>();
-    private final Set<Permit> permits;
+    private final Set<Mode> modes;
     private final long lease;
 
     /** Takes all instances that these owners should have, with different keys. */
-    public Reconciler(Set<Owner> owners, List<? extends Wanted> wanted, Set<Permit> permits) {
-        this(owners, wanted, permits, 0);
+    public Reconciler(Set<Owner> owners, List<? extends Wanted> wanted, Set<Mode> modes) {
+        this(owners, wanted, modes, 0);
     }
 
     /**
@@ -50,10 +35,10 @@ public final class Reconciler {
      *
      * @param lease that of the session; instances of the owners move to it from any other one. 0 for direct writes
      */
-    public Reconciler(Set<Owner> owners, List<? extends Wanted> wanted, Set<Permit> permits, long lease) {
+    public Reconciler(Set<Owner> owners, List<? extends Wanted> wanted, Set<Mode> modes, long lease) {
         this.lease = lease;
         this.owners = Set.copyOf(owners);
-        this.permits = Set.copyOf(permits);
+        this.modes = Set.copyOf(modes);
         for (Wanted each : wanted) {
             this.wanted.put(each.key(), each);
         }
@@ -68,7 +53,7 @@ public final class Reconciler {
 
     /** Whether {@link #plan} needs the owners' instances of all services, and not only those of {@link #services}. */
     boolean prunes() {
-        return permits.contains(Permit.PRUNE);
+        return modes.contains(Mode.PRUNE);
     }
 
     Stream<ServiceName> services() {
@@ -85,7 +70,7 @@ public final class Reconciler {
             return Optional.of(
                     "its program has registered it with a lease or as a client of Consul; choose another id");
         }
-        if (!Owner.of(before).equals(Owner.of(after)) && !permits.contains(Permit.ADOPT)) {
+        if (!Owner.of(before).equals(Owner.of(after)) && !modes.contains(Mode.ADOPT)) {
             return Optional.of(
                     Owner.of(before).map(owner -> "belongs to " + owner).orElse("has no owner") + " (expected: "
                             + Owner.of(after).orElseThrow() + "); take it over with --adopt");
@@ -114,12 +99,11 @@ public final class Reconciler {
         private final Map<InstanceKey, Step> changes = new HashMap<>();
         private final Map<InstanceKey, String> conflicts = new HashMap<>();
         private final List<Step> removals = new ArrayList<>();
-        private final Multiset<Owner> own = HashMultiset.create();
-        private final Multiset<Owner> unwanted = HashMultiset.create();
+        private final RemovalGuard guard = new RemovalGuard(modes);
 
         void compare(ServiceInstance before) {
             Optional<Owner> owner = Owner.of(before).filter(any -> isOwn(before));
-            owner.ifPresent(own::add);
+            owner.ifPresent(guard::owns);
             Wanted each = wanted.get(before.key());
             if (each != null) {
                 missing.remove(each.key());
@@ -127,10 +111,15 @@ public final class Reconciler {
                 obstacle(before, after).ifPresent(text -> conflicts.put(each.key(), each.key() + ": " + text));
                 if (!after.equals(before) || changesLease(before)) {
                     changes.put(each.key(), Step.replace(before, after, !needsRegistration(before, after)));
+                    guard.changes(before, after);
                 }
-            } else if (owner.isPresent()) {
-                unwanted.add(owner.get());
+            } else if (owner.isEmpty()) {
+                guard.ignores(before);
+            } else {
                 removals.add(Step.remove(before));
+                if (prunes()) {
+                    guard.removes(owner.get(), before.key());
+                }
             }
         }
 
@@ -138,30 +127,22 @@ public final class Reconciler {
             List<Step> steps = new ArrayList<>();
             List<String> obstacles = new ArrayList<>();
             wanted.forEach((key, each) -> {
+                guard.keeps(key);
                 Step step = missing.contains(key) ? Step.add(each.fresh()) : changes.get(key);
                 Optional.ofNullable(step).ifPresent(steps::add);
                 Optional.ofNullable(conflicts.get(key)).ifPresent(obstacles::add);
             });
             int unchanged = wanted.size() - steps.size();
             steps.sort(Comparator.comparing(Step::kind));
-            if (!prunes()) {
-                return new Plan(
-                        steps, unchanged, removals.stream().map(Step::key).toList(), obstacles);
+            List<InstanceKey> surplus = List.of();
+            if (prunes()) {
+                steps.addAll(removals);
+            } else {
+                surplus = removals.stream().map(Step::key).toList();
             }
-            steps.addAll(removals);
-            if (!permits.contains(Permit.PRUNE_MOST)) {
-                owners.forEach(owner -> massRemoval(owner).ifPresent(obstacles::add));
-            }
-            return new Plan(steps, unchanged, List.of(), obstacles);
-        }
-
-        private Optional<String> massRemoval(Owner owner) {
-            int all = own.count(owner);
-            int removed = unwanted.count(owner);
-            return all >= MIN_GUARDED_INSTANCES && removed * 2 > all
-                    ? Optional.of(owner + ": this removes " + removed + " of its " + all
-                            + " instances (expected: at most half); if no file is missing, add --yes")
-                    : Optional.empty();
+            RemovalGuard.Findings findings = guard.findings();
+            obstacles.addAll(findings.obstacles());
+            return new Plan(steps, unchanged, surplus, obstacles, findings.warnings());
         }
     }
 }

@@ -12,6 +12,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.core.name.ServiceName;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,6 +58,7 @@ public final class Reconciliation {
      */
     public Plan run() {
         Map<InstanceKey, Step> found = new LinkedHashMap<>();
+        Set<String> warnings = new LinkedHashSet<>();
         int fewest = Integer.MAX_VALUE;
         int stalled = 0;
         while (true) {
@@ -65,13 +67,15 @@ public final class Reconciliation {
                 return plan;
             }
             plan.steps().forEach(step -> found.putIfAbsent(step.key(), step));
+            warnings.addAll(plan.warnings());
             stalled = plan.steps().size() < fewest ? 0 : stalled + 1;
             fewest = Math.min(fewest, plan.steps().size());
             try {
                 write(plan.steps());
                 if (plan.steps().stream().noneMatch(Step::isPartial)) {
                     int unchanged = plan.unchanged() + kept(plan.steps()) - kept(found.values());
-                    return new Plan(List.copyOf(found.values()), unchanged, plan.surplus(), List.of());
+                    return new Plan(
+                            List.copyOf(found.values()), unchanged, plan.surplus(), List.of(), List.copyOf(warnings));
                 }
             } catch (MusterException e) {
                 inDoubt |= e.fate() != Fate.NOT_APPLIED;

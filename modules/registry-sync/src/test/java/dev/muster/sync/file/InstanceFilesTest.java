@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
@@ -187,6 +188,32 @@ final class InstanceFilesTest {
 
             assertThat(declared(read(yaml))).as(yaml).containsExactly(odd);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "no",
+                "On",
+                "y",
+                "N",
+                "12:30",
+                "1:2:3.5",
+                "1_000",
+                "1,000",
+                "1_0.5",
+                "0b11",
+                "-0x1F",
+                "0x_f",
+                "=",
+                ":a",
+                "2026-12-28",
+                "2026-1-2 3:04:05.6 -5",
+                "2026-12-28T03:00:00Z"
+            })
+    void exportQuotesWhatYaml11WouldNotReadAsText(String text) {
+        assertThat(yaml(DECLARED.metadata(text, text)))
+                .contains("'" + text + "': '" + text + "'\n", "host: 10.1.0.5\n", "port: 5432\n", "every: 5s\n");
     }
 
     @Test

@@ -11,18 +11,21 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.Listing;
 import dev.muster.client.LookupQuery;
+import dev.muster.client.MaintenanceScope;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.ServiceInstance;
+import dev.muster.config.check.CheckProblem;
+import dev.muster.config.check.CheckResult;
 import dev.muster.server.testing.MusterTestServer;
 import dev.muster.sync.file.InstanceFiles;
-import dev.muster.sync.reconcile.Reconciler.Permit;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs against a real registry, with other writers and faults between the batches. */
@@ -91,6 +95,44 @@ final class ReconciliationTest {
                 .filteredOn(each -> each.status() == InstanceStatus.DRAINING)
                 .hasSize(1);
         assertThat(file("i", 129, change).compare().steps()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(InstanceStatus.class)
+    void maintenanceThatEndsJustBeforeTheWriteLeavesNoDrain(InstanceStatus own) {
+        file("i", 1, "").run();
+        update("i0", InstanceUpdate.none().status(own));
+        endMaintenanceBeforeTheNextWrite();
+
+        file("i", 1, "version: 2").run();
+
+        assertThat(listed().get(0).version()).isEqualTo("2");
+        assertThat(listed().get(0).status()).isEqualTo(own);
+    }
+
+    @Test
+    void maintenanceThatEndsJustBeforeTheWriteKeepsTheWeightZero() {
+        file("i", 1, "").run();
+        update("i0", InstanceUpdate.none().weight(0));
+        ServiceInstance before = listed().get(0).listing(Listing.NONE);
+        endMaintenanceBeforeTheNextWrite();
+
+        file("i", 1, "version: 2").run();
+
+        assertThat(listed().get(0).listing(Listing.NONE)).isEqualTo(before.version("2"));
+    }
+
+    @Test
+    void checkThatHasFailedDuringMaintenanceIsProbedBeforeItServes() {
+        file("i", 1, "check: {tcp: tcp}").run();
+        update("i0", InstanceUpdate.none().status(InstanceStatus.UP));
+        endMaintenanceBeforeTheNextWrite();
+        String result = CheckResult.of(CheckProblem.TIMEOUT, "alpha").toJson();
+        update("i0", InstanceUpdate.none().metadata(Map.of(CheckResult.METADATA_KEY, result)));
+
+        file("i", 1, "check: {tcp: tcp}, version: 2").run();
+
+        assertThat(listed().get(0).status()).isEqualTo(InstanceStatus.STARTING);
     }
 
     @Test
@@ -152,7 +194,13 @@ final class ReconciliationTest {
         InstanceFiles files = new InstanceFiles("default");
         files.add("file", new ByteArrayInputStream(("owner: " + name + "\ninstances: " + items).getBytes(UTF_8)));
         return new Reconciliation(
-                files.reconciler(Set.of(Permit.PRUNE, Permit.PRUNE_MOST)), new CatalogReader(CLIENT), writer);
+                files.reconciler(Set.of(Mode.PRUNE, Mode.CONFIRMED)), new CatalogReader(CLIENT), writer);
+    }
+
+    private void endMaintenanceBeforeTheNextWrite() {
+        MaintenanceScope scope = MaintenanceScope.service(name);
+        CLIENT.maintenance().start(scope, "");
+        writer = once(() -> CLIENT.maintenance().end(scope)).andThen(writer);
     }
 
     private List<ServiceInstance> listed() {

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.sync.reconcile;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
+import dev.muster.client.InstanceKey;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.ServiceInstance;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckResult;
+import dev.muster.config.site.Mirrors;
+import dev.muster.core.name.ServiceName;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the removals of one comparison that incomplete input would cause, too: of most instances of an owner, of a whole service, and of
+ * a check that keeps calls away. Not thread-safe.
+ */
+final class RemovalGuard {
+    /** Removing more than half of fewer instances is everyday work. */
+    private static final int MIN_GUARDED_INSTANCES = 4;
+
+    /** One line for each removal that is refused, and for each that is only reported. */
+    record Findings(List<String> obstacles, List<String> warnings) {}
+
+    private final Set<Mode> modes;
+    private final Multiset<Owner> own = HashMultiset.create();
+    private final Multiset<Owner> removedOfOwner = LinkedHashMultiset.create();
+    private final Multiset<ServiceName> removedOfService = LinkedHashMultiset.create();
+    private final Set<ServiceName> remaining = new HashSet<>();
+    private final Findings findings = new Findings(new ArrayList<>(), new ArrayList<>());
+
+    RemovalGuard(Set<Mode> modes) {
+        this.modes = modes;
+    }
+
+    /** Takes a listed instance of one of the owners. */
+    void owns(Owner owner) {
+        own.add(owner);
+    }
+
+    /** Takes a listed instance of somebody else. A copy from another site does not replace the own instances of a service. */
+    void ignores(ServiceInstance foreign) {
+        if (Mirrors.origin(foreign.metadata()).isEmpty()) {
+            keeps(foreign.key());
+        }
+    }
+
+    /** Takes an instance that is listed after the run. */
+    void keeps(InstanceKey key) {
+        if (modes.contains(Mode.PRUNE)) {
+            remaining.add(serviceOf(key));
+        }
+    }
+
+    void removes(Owner owner, InstanceKey key) {
+        removedOfOwner.add(owner);
+        removedOfService.add(serviceOf(key));
+    }
+
+    void changes(ServiceInstance before, ServiceInstance after) {
+        if (!before.metadata().containsKey(Check.METADATA_KEY)
+                || after.metadata().containsKey(Check.METADATA_KEY)) {
+            return;
+        }
+        Optional<CheckResult> failure = CheckResult.in(before.metadata())
+                .filter(result -> result.reachedBy().isEmpty());
+        if (failure.isPresent() || before.status() == InstanceStatus.DOWN) {
+            String removal = before.key() + ": this removes a check that fails"
+                    + failure.map(result -> " (" + result.text() + ")").orElse("") + ", so nothing keeps calls away";
+            if (modes.contains(Mode.PRUNE) && !modes.contains(Mode.CONFIRMED)) {
+                findings.obstacles().add(removal + "; if the file is complete, add --yes");
+            } else {
+                findings.warnings().add(removal);
+            }
+        } else if (before.status() == InstanceStatus.STARTING) {
+            findings.warnings()
+                    .add(before.key() + ": this removes a check that has not passed yet, so the instance is up");
+        }
+    }
+
+    /** Call it once, after all instances. */
+    Findings findings() {
+        removedOfOwner.forEachEntry(this::judgeOwner);
+        removedOfService.forEachEntry(this::judgeService);
+        return findings;
+    }
+
+    private void judgeOwner(Owner owner, int removed) {
+        int all = own.count(owner);
+        if (all >= MIN_GUARDED_INSTANCES && removed * 2 > all && !modes.contains(Mode.CONFIRMED)) {
+            findings.obstacles()
+                    .add(owner + ": this removes " + removed + " of its " + all
+                            + " instances (expected: at most half); if no file is missing, add --yes");
+        }
+    }
+
+    private void judgeService(ServiceName service, int removed) {
+        if (remaining.contains(service)) {
+            return;
+        }
+        String removal = service + ": this removes the service, with its "
+                + (removed == 1 ? "only instance" : removed + " instances");
+        if (modes.contains(Mode.KEEP_SERVICES)) {
+            findings.obstacles().add(removal + "; if no file is missing or cut, omit --keep-services");
+        } else if (modes.contains(Mode.INPUT_SKIPPED) && !modes.contains(Mode.CONFIRMED)) {
+            findings.obstacles().add(removal + "; if no skipped entry declares it, add --yes");
+        } else {
+            findings.warnings().add(removal);
+        }
+    }
+
+    private static ServiceName serviceOf(InstanceKey key) {
+        return new ServiceName(key.namespace(), key.service());
+    }
+}
