@@ -40,6 +40,7 @@ final class RealServer implements AutoCloseable {
                                 "--no-sync",
                                 "--no-locale",
                                 "--auth=reject",
+                                "--username=owner",
                                 "--pgdata=" + folder))
                 .start();
         assertThat(init.onExit().join().exitValue()).as("initdb, see %s", log).isZero();
@@ -66,9 +67,15 @@ final class RealServer implements AutoCloseable {
 
     /** Configures a server with the page /health. Skips the test if the program is missing. */
     static RealServer nginx(Path folder, Path log) throws IOException {
+        return nginx(folder, log, "server { listen 127.0.0.1:PORT; location = /health { return 200; } }");
+    }
+
+    /** Configures these servers, in which PORT stands for the port. */
+    static RealServer nginx(Path folder, Path log, String servers) throws IOException {
         Path program = Programs.find("nginx");
         int port = FreePorts.next();
-        Path file = Files.writeString(folder.resolve("nginx.conf"), """
+        Path file = Files.writeString(
+                folder.resolve("nginx.conf"), """
                 daemon off;
                 master_process off;
                 pid nginx.pid;
@@ -81,12 +88,9 @@ final class RealServer implements AutoCloseable {
                   fastcgi_temp_path t3;
                   uwsgi_temp_path t4;
                   scgi_temp_path t5;
-                  server {
-                    listen 127.0.0.1:%d;
-                    location = /health { return 200; }
-                  }
+                  %s
                 }
-                """.formatted(port));
+                """.formatted(servers.replace("PORT", String.valueOf(port))));
         return new RealServer(
                 port, log, List.of(program.toString(), "-e", "stderr", "-p", folder.toString(), "-c", file.toString()));
     }
@@ -119,7 +123,8 @@ final class RealServer implements AutoCloseable {
         signal("CONT");
     }
 
-    private void signal(String name) throws IOException {
+    /** Sends a signal to the process that accepts connections. */
+    void signal(String name) throws IOException {
         long pid = Objects.requireNonNull(process)
                 .children()
                 .findFirst()

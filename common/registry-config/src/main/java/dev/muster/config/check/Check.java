@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param endpoint the name of an endpoint of the instance
  * @param path the target of an HTTP request
  * @param service the name for the health service of gRPC; empty for the whole server
+ * @param serverName the name by which callers address the target, for TLS and in the request; empty for the host of the endpoint
  * @param verify whether the certificate of a target with TLS has to be valid
  * @param every the time from the start of one probe to that of the next
  * @param timeout how long a target may take
@@ -31,6 +32,7 @@ public record Check(
         String endpoint,
         String path,
         String service,
+        String serverName,
         boolean verify,
         Duration every,
         Duration timeout,
@@ -49,6 +51,7 @@ public record Check(
             "grpc",
             "path",
             "service",
+            "server-name",
             "verify",
             "every",
             "timeout",
@@ -68,6 +71,7 @@ public record Check(
     static final Map<String, String> DEFAULTS = Map.of(
             "path", "/",
             "service", "",
+            "server-name", "",
             "verify", "true",
             "every", "10s",
             "timeout", "2s",
@@ -142,6 +146,7 @@ public record Check(
         fields.put(kind.key(), endpoint);
         fields.put("path", path);
         fields.put("service", service);
+        fields.put("server-name", serverName);
         fields.put("verify", String.valueOf(verify));
         fields.put("every", Values.text(every));
         fields.put("timeout", Values.text(timeout));

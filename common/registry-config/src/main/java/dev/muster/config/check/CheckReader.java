@@ -17,6 +17,10 @@ final class CheckReader {
     private static final Pattern ENDPOINT = Pattern.compile("[a-z0-9][a-z0-9._-]{0,62}");
     private static final Pattern PATH = Pattern.compile("/[!-~]{0,511}");
     private static final Pattern SERVICE = Pattern.compile("[ -~]{0,127}");
+    /** Empty, or labels of DNS. The last label is no number, so an address does not match. */
+    private static final Pattern SERVER_NAME =
+            Pattern.compile("(?:(?=.{1,253}$)(?:[\\w-]{1,63}\\.)*(?![0-9]+$)[\\w-]{1,63})?");
+
     private static final Pattern THRESHOLD = Pattern.compile("([0-9]{1,2})(?: +of +([0-9]{1,2}))?");
 
     private final Map<String, String> fields;
@@ -39,6 +43,7 @@ final class CheckReader {
         Kind kind = kind();
         allowOnly("path", kind == Kind.HTTP, "http");
         allowOnly("service", kind == Kind.GRPC, "grpc");
+        allowOnly("server-name", kind != Kind.TCP, "http or grpc");
         allowOnly("verify", kind != Kind.TCP, "http or grpc");
         Threshold threshold = get("failures", CheckReader::threshold);
         return new Check(
@@ -46,6 +51,7 @@ final class CheckReader {
                 text(kind.key(), ENDPOINT, "the name of an endpoint of the instance, not an address"),
                 text("path", PATH, "'/' and up to 511 visible ASCII characters; write others as %XX"),
                 text("service", SERVICE, "up to 127 ASCII characters"),
+                text("server-name", SERVER_NAME, "a host name such as api.example.com, without a port; not an address"),
                 get("verify", Values::bool),
                 get("every", Values.duration(Check.MIN_EVERY, Check.MAX_EVERY)),
                 get("timeout", Values.duration(Check.MIN_TIMEOUT, Check.MAX_TIMEOUT)),

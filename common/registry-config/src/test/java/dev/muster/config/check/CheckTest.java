@@ -40,6 +40,10 @@ final class CheckTest {
             {'http':'a','path':'/a\\r\\nB:c'}   | path: "/a??B:c"
             {'http':'a','path':'/a b'}          | visible ASCII
             {'tcp':'a','path':'/'}              | only together with http
+            {'tcp':'a','server-name':'db'}      | only together with http or grpc
+            {'http':'a','server-name':'a:443'}  | without a port
+            {'http':'a','server-name':'1.2.3.4'}| not an address
+            {'http':'a','server-name':'a\\nb'}  | a host name
             {'tcp':'a','evry':'1s'}             | such as every
             {'tcp':'a','interval':'1s'}         | every, timeout
             {'tcp':'a','every':'999ms'}         | from 1s

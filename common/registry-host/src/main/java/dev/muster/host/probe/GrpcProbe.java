@@ -88,7 +88,8 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
 
     private ProbeOutcome outcome(@Nullable CharSequence status) throws InvalidProtocolBufferException {
         if (status != null && !"0".contentEquals(status)) {
-            return new ProbeOutcome.Failed(CheckProblem.NOT_SERVING);
+            return new ProbeOutcome.Failed(
+                    CheckProblem.NOT_SERVING, "the call of the health service ended with the gRPC status " + status);
         }
         response.flip();
         if (status == null

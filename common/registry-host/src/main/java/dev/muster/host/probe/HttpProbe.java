@@ -7,29 +7,36 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslCloseCompletionEvent;
+import java.net.ProtocolException;
+import java.net.SocketException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Sends GET, and judges the status of the final response. A success needs the end of the headers. Confined to the event loop. */
+/**
+ * Sends GET, and judges the status of the final response. A success needs the end of the headers, and for a checker also the
+ * {@link HttpBody}. Confined to the event loop.
+ */
 final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Pattern STATUS_LINE =
             Pattern.compile("HTTP/1\\.[0-9] +([1-9][0-9]{2})(?: .*)?", Pattern.DOTALL);
     private static final int MIN_FINAL_STATUS = 200;
+    private static final int NO_CONTENT = 204;
 
-    /** The status code is within the first characters of its line. */
-    private static final int KEPT_CHARS = 32;
     /** The target may finish its response, because many servers log an error if they cannot. */
     private static final long LINGER_MILLIS = 100;
 
     private final ProbeRequest request;
     private final ProbeConnection connection;
-    private final StringBuilder line = new StringBuilder(KEPT_CHARS);
-    /** The status of the response whose headers are arriving; 0 before its status line. */
+    private final HttpLine line = new HttpLine();
+    private final HttpBody body = new HttpBody();
+    /** The status of the response that is arriving; 0 before its status line. */
     private int status;
 
+    private boolean isInBody;
     private @Nullable Future<?> lingering;
 
     HttpProbe(ProbeRequest request, ProbeConnection connection) {
@@ -46,32 +53,40 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
-        while (lingering == null && bytes.isReadable()) {
-            char next = (char) bytes.readUnsignedByte();
-            if (next == '\n') {
-                lineEnded(context);
-                line.setLength(0);
-            } else if (next != '\r' && line.length() < KEPT_CHARS) {
-                line.append(next);
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws ProtocolException {
+        while (lingering == null && !isInBody && bytes.isReadable()) {
+            String text = line.read(bytes);
+            if (text != null && status == 0) {
+                statusLine(context, text);
+            } else if (text != null) {
+                header(context, text);
             }
+        }
+        if (lingering == null && isInBody && body.read(bytes)) {
+            answer(context, ProbeOutcome.PASSED);
         }
     }
 
-    private void lineEnded(ChannelHandlerContext context) {
-        if (status == 0) {
-            Matcher statusLine = STATUS_LINE.matcher(line);
-            if (!statusLine.matches()) {
-                connection.fail(CheckProblem.BAD_ANSWER);
-                return;
-            }
-            status = Integer.parseInt(statusLine.group(1));
-            if (status >= MIN_FINAL_STATUS && !isSuccess()) {
-                answer(context, new ProbeOutcome.Failed(CheckProblem.http(status)));
-            }
-        } else if (line.isEmpty() && isSuccess()) {
+    private void statusLine(ChannelHandlerContext context, String text) {
+        Matcher statusLine = STATUS_LINE.matcher(text);
+        if (!statusLine.matches()) {
+            connection.fail(CheckProblem.BAD_ANSWER, "the answer does not begin with a status line of HTTP/1");
+            return;
+        }
+        status = Integer.parseInt(statusLine.group(1));
+        if (status >= MIN_FINAL_STATUS && !isSuccess()) {
+            answer(context, new ProbeOutcome.Failed(CheckProblem.http(status)));
+        }
+    }
+
+    private void header(ChannelHandlerContext context, String text) throws ProtocolException {
+        boolean needsBody = isSuccess() && status != NO_CONTENT && request.sender() == Sender.CHECKER;
+        if (needsBody) {
+            body.header(text);
+            isInBody = text.isEmpty();
+        } else if (text.isEmpty() && isSuccess()) {
             answer(context, ProbeOutcome.PASSED);
-        } else if (line.isEmpty()) {
+        } else if (text.isEmpty()) {
             status = 0;
         }
     }
@@ -87,18 +102,44 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         lingering = context.executor().schedule(() -> connection.end(outcome), linger, TimeUnit.MILLISECONDS);
     }
 
-    /** The end of the connection also ends the headers. */
+    /** A target may end TLS, and then wait for the probe to close the socket. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof SslCloseCompletionEvent closed && closed.isSuccess()) {
+            targetHasClosed(context);
+        }
+    }
+
+    /** A script that answers without reading the request ends its connection with a reset. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof SocketException && isInBody) {
+            targetHasClosed(context);
+        }
+        context.fireExceptionCaught(cause);
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        if (status == 0 && request.sender() == Sender.KEEPER) {
-            lineEnded(context);
-        }
-        if (isSuccess()) {
-            connection.answered(ProbeOutcome.PASSED);
-        }
+        targetHasClosed(context);
         if (lingering != null) {
             lingering.cancel(false);
         }
         context.fireChannelInactive();
+    }
+
+    /** For a keeper, the end of the connection also ends the status line and the headers. */
+    private void targetHasClosed(ChannelHandlerContext context) {
+        boolean isKeeper = request.sender() == Sender.KEEPER;
+        if (status == 0 && isKeeper) {
+            statusLine(context, line.take());
+        }
+        if (isSuccess() && (isKeeper || (isInBody && body.endsWithConnection()))) {
+            connection.end(ProbeOutcome.PASSED);
+        } else if (isSuccess()) {
+            connection.fail(
+                    CheckProblem.BAD_ANSWER,
+                    "the connection ended before the end of the " + (isInBody ? "body" : "headers"));
+        }
     }
 }

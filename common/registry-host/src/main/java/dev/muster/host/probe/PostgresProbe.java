@@ -1,39 +1,114 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.host.probe;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Splitter;
 import dev.muster.config.check.CheckProblem;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
+import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
+import java.net.ProtocolException;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Set;
+import javax.net.ssl.SSLException;
 
 /**
- * Asks PostgreSQL whether it supports TLS, which needs no credentials. Either answer shows that the server runs, whereas the operating
- * system accepts connections for a frozen one, too. Confined to the event loop.
+ * Begins a login to PostgreSQL, with TLS if the server offers it. The server looks at its own state before it asks for a password, so
+ * the probe needs no credentials. Confined to the event loop.
  */
-final class PostgresProbe extends SimpleChannelInboundHandler<ByteBuf> {
-    private static final int REQUEST_BYTES = 8;
+final class PostgresProbe extends ByteToMessageDecoder {
     private static final int SSL_REQUEST = 80_877_103;
+    private static final int PROTOCOL_3_0 = 196_608;
+    private static final int MAX_MESSAGE_BYTES = 16 * 1024;
 
+    /** The classes of SQLSTATE that concern every caller: resources, intervention such as start and shutdown, system and internal errors. */
+    private static final Set<String> SERVER_FAULTS = Set.of("53", "57", "58", "XX");
+
+    private final ProbeRequest request;
     private final ProbeConnection connection;
+    private boolean hasSentStartup;
 
-    PostgresProbe(ProbeConnection connection) {
-        super(ByteBuf.class);
+    PostgresProbe(ProbeRequest request, ProbeConnection connection) {
+        this.request = request;
         this.connection = connection;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        var unused = context.writeAndFlush(
-                context.alloc().buffer(REQUEST_BYTES).writeInt(REQUEST_BYTES).writeInt(SSL_REQUEST));
+        if (request.tls() == null) {
+            sendStartup(context);
+        } else {
+            send(context, SSL_REQUEST, "");
+        }
+    }
+
+    private void sendStartup(ChannelHandlerContext context) {
+        hasSentStartup = true;
+        send(context, PROTOCOL_3_0, "user\0" + request.userAgent() + "\0database\0postgres\0\0");
+    }
+
+    private static void send(ChannelHandlerContext context, int code, String parameters) {
+        byte[] bytes = parameters.getBytes(UTF_8);
+        var unused = context.writeAndFlush(context.alloc()
+                .buffer()
+                .writeInt(2 * Integer.BYTES + bytes.length)
+                .writeInt(code)
+                .writeBytes(bytes));
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
-        byte answer = bytes.readByte();
-        if ((answer == 'S' || answer == 'N') && !bytes.isReadable()) {
-            connection.end(ProbeOutcome.PASSED);
-        } else {
-            connection.fail(answer == 'E' ? CheckProblem.NOT_SERVING : CheckProblem.BAD_ANSWER);
+    protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> unused)
+            throws ProtocolException, SSLException, GeneralSecurityException {
+        byte type = bytes.getByte(bytes.readerIndex());
+        if (!hasSentStartup && (type == 'S' || type == 'N') && bytes.readableBytes() == 1) {
+            bytes.skipBytes(1);
+            if (type == 'S') {
+                connection.beginTls(context);
+            }
+            sendStartup(context);
+        } else if (type != 'E' && !(type == 'R' && hasSentStartup)) {
+            throw new ProtocolException("the answer is no message of PostgreSQL");
+        } else if (bytes.readableBytes() > Integer.BYTES) {
+            message(type, bytes);
         }
+    }
+
+    private void message(byte type, ByteBuf bytes) throws ProtocolException {
+        int length = bytes.getInt(bytes.readerIndex() + 1);
+        boolean hasLength = length >= Integer.BYTES && length <= MAX_MESSAGE_BYTES;
+        if (type == 'E' && !hasLength) {
+            // A server that cannot start a process for the connection sends plain text.
+            connection.fail(CheckProblem.NOT_SERVING, bytes.skipBytes(1).toString(UTF_8));
+        } else if (!hasLength) {
+            throw new ProtocolException("the answer is no message of PostgreSQL");
+        } else if (type == 'R') {
+            connection.end(ProbeOutcome.PASSED);
+        } else if (bytes.readableBytes() > length) {
+            error(bytes.toString(bytes.readerIndex() + 1 + Integer.BYTES, length - Integer.BYTES, UTF_8));
+        }
+    }
+
+    /** Any other error concerns only this user, this database or this address. */
+    private void error(String fields) throws ProtocolException {
+        String state = field(fields, "C");
+        if (state.length() < 2) {
+            throw new ProtocolException("the error of the server has no SQLSTATE");
+        }
+        if (SERVER_FAULTS.contains(state.substring(0, 2))) {
+            connection.fail(CheckProblem.NOT_SERVING, field(fields, "M") + " (SQLSTATE " + state + ")");
+        } else {
+            connection.end(ProbeOutcome.PASSED);
+        }
+    }
+
+    private static String field(String fields, String type) {
+        return Splitter.on('\0')
+                .splitToStream(fields)
+                .filter(field -> field.startsWith(type))
+                .map(field -> field.substring(1))
+                .findFirst()
+                .orElse("");
     }
 }

@@ -33,14 +33,34 @@ public final class ProbeClient implements AutoCloseable {
 
     /** Probes exactly this address. Returns an action that ends the probe with a timeout. */
     public Runnable start(ProbeRequest request, InetSocketAddress address, Consumer<ProbeOutcome> receiver) {
-        // Connections that close() ends say nothing about their targets.
-        ProbeConnection connection = new ProbeConnection(request, outcome -> {
+        Probe probe = new Probe(request, address, receiver);
+        probe.connection.open(bootstrap, address);
+        return () -> probe.connection.fail(CheckProblem.TIMEOUT);
+    }
+
+    /** A connection, and the second one that may follow it within the same timeout. */
+    private final class Probe {
+        private final InetSocketAddress address;
+        private final Consumer<ProbeOutcome> receiver;
+        private ProbeConnection connection;
+
+        Probe(ProbeRequest request, InetSocketAddress address, Consumer<ProbeOutcome> receiver) {
+            this.address = address;
+            this.receiver = receiver;
+            this.connection = new ProbeConnection(request, this::ended);
+        }
+
+        private void ended(ProbeOutcome outcome) {
+            // Connections that close() ends say nothing about their targets.
             if (!loop.isShuttingDown()) {
-                receiver.accept(outcome);
+                connection.secondTry(outcome).ifPresentOrElse(this::tryAgain, () -> receiver.accept(outcome));
             }
-        });
-        connection.open(bootstrap, address);
-        return () -> connection.fail(CheckProblem.TIMEOUT);
+        }
+
+        private void tryAgain(ProbeRequest request) {
+            connection = new ProbeConnection(request, this::ended);
+            connection.open(bootstrap, address);
+        }
     }
 
     /** Ends all probes without an outcome. Called on another thread. */

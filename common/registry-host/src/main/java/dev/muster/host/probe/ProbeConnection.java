@@ -10,13 +10,17 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
+import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -25,15 +29,15 @@ import org.jspecify.annotations.Nullable;
 final class ProbeConnection extends ChannelInboundHandlerAdapter {
 
     private final ProbeRequest request;
-
     private final Consumer<ProbeOutcome> receiver;
     private @Nullable Channel channel;
     private @Nullable ProbeOutcome answer;
     private boolean hasEnded;
+    private boolean hasBegunTls;
+    private boolean hasHandshake;
 
     ProbeConnection(ProbeRequest request, Consumer<ProbeOutcome> receiver) {
         this.request = request;
-
         this.receiver = receiver;
     }
 
@@ -62,24 +66,57 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
     }
 
     void addHandlers(ChannelPipeline pipeline) throws SSLException, GeneralSecurityException {
-        ProbeRequest.Tls tls = request.tls();
-        if (tls != null) {
-            SslHandler handler = new SslHandler(tls.newEngine(pipeline.channel().alloc()));
-            handler.setHandshakeTimeoutMillis(0);
-            var unused = handler.handshakeFuture().addListener(handshake -> {
-                if (!handshake.isSuccess()) {
-                    broken(handshake.cause());
-                }
-            });
-            pipeline.addLast(handler);
+        if (request.tls() != null && request.protocol() != ProbeRequest.Protocol.POSTGRES) {
+            pipeline.addLast(newTlsHandler(pipeline.channel()));
         }
         switch (request.protocol()) {
             case TCP -> {}
-            case POSTGRES -> pipeline.addLast(new PostgresProbe(this));
+            case POSTGRES -> pipeline.addLast(new PostgresProbe(request, this));
             case HTTP -> pipeline.addLast(new HttpProbe(request, this));
             case GRPC -> pipeline.addLast(GrpcProbe.newCodec(), new GrpcProbe(request, this));
         }
         pipeline.addLast(this);
+    }
+
+    /** Puts TLS below a protocol that has agreed on it in plaintext. */
+    void beginTls(ChannelHandlerContext protocol) throws SSLException, GeneralSecurityException {
+        protocol.pipeline().addBefore(protocol.name(), "tls", newTlsHandler(protocol.channel()));
+    }
+
+    /** Returns what callers would try on a second connection after this outcome. Those of PostgreSQL go on without TLS. */
+    Optional<ProbeRequest> secondTry(ProbeOutcome outcome) {
+        if (!hasBegunTls
+                || !(outcome instanceof ProbeOutcome.Failed failed
+                        && failed.problem().equals(CheckProblem.BAD_ANSWER))) {
+            return Optional.empty();
+        }
+        if (request.protocol() == ProbeRequest.Protocol.POSTGRES) {
+            return Optional.of(request.with(null));
+        }
+        return Optional.ofNullable(request.tls())
+                .filter(any -> !hasHandshake)
+                .flatMap(ProbeTls::afterFailedHandshake)
+                .map(request::with);
+    }
+
+    private SslHandler newTlsHandler(Channel socket) throws SSLException, GeneralSecurityException {
+        ProbeTls tls = Objects.requireNonNull(request.tls());
+        SslHandler handler = new SslHandler(tls.newEngine(socket.alloc()));
+        handler.setHandshakeTimeoutMillis(0);
+        hasBegunTls = true;
+        var unused = handler.handshakeFuture().addListener(handshake -> {
+            if (!handshake.isSuccess()) {
+                broken(handshake.cause());
+                return;
+            }
+            hasHandshake = true;
+            try {
+                tls.verify(handler.engine().getSession());
+            } catch (SSLException | CertificateException | RuntimeException e) {
+                broken(e);
+            }
+        });
+        return handler;
     }
 
     private void notConnected(Throwable cause) {
@@ -92,7 +129,7 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        fail(CheckProblem.BAD_ANSWER);
+        fail(CheckProblem.BAD_ANSWER, "the target closed the connection without an answer");
     }
 
     @Override
@@ -108,8 +145,19 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
             fail(
                     causes.stream().anyMatch(CertificateException.class::isInstance)
                             ? CheckProblem.CERTIFICATE
-                            : CheckProblem.BAD_ANSWER);
+                            : CheckProblem.BAD_ANSWER,
+                    describe(Throwables.getRootCause(cause)));
         }
+    }
+
+    private static String describe(Throwable cause) {
+        if (cause instanceof ClosedChannelException) {
+            return "the target closed the connection during the TLS handshake";
+        }
+        if (cause instanceof NotSslRecordException) {
+            return "the target does not speak TLS; correct the protocol of the endpoint";
+        }
+        return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
     }
 
     private void giveUp(Throwable cause) {
@@ -122,7 +170,11 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
     }
 
     void fail(CheckProblem problem) {
-        end(new ProbeOutcome.Failed(problem));
+        fail(problem, "");
+    }
+
+    void fail(CheckProblem problem, String detail) {
+        end(new ProbeOutcome.Failed(problem, detail));
     }
 
     /** Only the first call has an effect. */
@@ -161,7 +213,7 @@ final class ProbeConnection extends ChannelInboundHandlerAdapter {
             bytes += ((ByteBuf) message).readableBytes();
             context.fireChannelRead(message);
             if (bytes > MAX_BYTES) {
-                connection.fail(CheckProblem.BAD_ANSWER);
+                connection.fail(CheckProblem.BAD_ANSWER, "the answer is longer than " + MAX_BYTES + " bytes");
             }
         }
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.host.probe;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
 import dev.muster.config.check.CheckProblem;
 
 /** How a probe has ended. Immutable. */
@@ -10,8 +12,20 @@ public sealed interface ProbeOutcome {
     /** The target is healthy. */
     record Passed() implements ProbeOutcome {}
 
-    /** The check has not passed. */
-    record Failed(CheckProblem problem) implements ProbeOutcome {}
+    /** The check has not passed. {@code detail} is for the log: one short line of ASCII, which may have words of the target, or nothing. */
+    record Failed(CheckProblem problem, String detail) implements ProbeOutcome {
+        private static final int MAX_DETAIL_CHARS = 300;
+
+        public Failed {
+            detail = CharMatcher.inRange(' ', '~')
+                    .negate()
+                    .replaceFrom(Ascii.truncate(detail.trim(), MAX_DETAIL_CHARS, "..."), '?');
+        }
+
+        public Failed(CheckProblem problem) {
+            this(problem, "");
+        }
+    }
 
     /** The checker itself has failed, which says nothing about the target. */
     record Unknown(String reason) implements ProbeOutcome {}

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.host.probe;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
-import java.security.GeneralSecurityException;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,14 +8,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authority the host and the port, as the request names them
  * @param resource the path and query for HTTP, and the name of the service for gRPC
- * @param tls null for plaintext
+ * @param tls null for plaintext; PostgreSQL uses TLS only if the server offers it
  */
 public record ProbeRequest(
         Sender sender,
         Protocol protocol,
         String authority,
         String resource,
-        @Nullable Tls tls) {
+        @Nullable ProbeTls tls) {
     /** What the probe speaks. */
     public enum Protocol {
         TCP,
@@ -28,15 +24,14 @@ public record ProbeRequest(
         GRPC
     }
 
-    /** A keeper asks whether a process needs a restart, so it accepts more than a checker: redirects, and a truncated status line. */
+    /** A keeper asks whether a process needs a restart, so it accepts more than a checker: redirects, and a truncated response. */
     public enum Sender {
         KEEPER,
         CHECKER
     }
 
-    /** Creates the engine for one connection, in client mode. */
-    public interface Tls {
-        SSLEngine newEngine(ByteBufAllocator allocator) throws SSLException, GeneralSecurityException;
+    ProbeRequest with(@Nullable ProbeTls other) {
+        return new ProbeRequest(sender, protocol, authority, resource, other);
     }
 
     String userAgent() {

@@ -32,10 +32,13 @@ final class ProbeFuzzTest implements FuzzTarget {
     public List<Parser> parsers() {
         return List.of(
                 probe(Sender.CHECKER, Protocol.HTTP)
-                        .samples("HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.0 204 No Content\r\n\r\n"),
+                        .samples(
+                                "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.0 204 No Content\r\n\r\n",
+                                "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok",
+                                "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n"),
                 probe(Sender.KEEPER, Protocol.HTTP).samples("HTTP/1.0 302 Found\r\nA: b\r\n\r\n"),
                 probe(Sender.CHECKER, Protocol.GRPC).sample(HexFormat.of().parseHex(SERVING)),
-                probe(Sender.CHECKER, Protocol.POSTGRES).samples("S", "N"));
+                probe(Sender.CHECKER, Protocol.POSTGRES).samples("R\0\0\0\b\0\0\0\3", "E\0\0\0\21C28000\0Mnone\0\0"));
     }
 
     private static Parser probe(Sender sender, Protocol protocol) {

@@ -8,7 +8,7 @@ import dev.muster.host.probe.ProbeOutcome;
 import dev.muster.host.probe.ProbeRequest;
 import dev.muster.host.probe.ProbeRequest.Protocol;
 import dev.muster.host.probe.ProbeRequest.Sender;
-import dev.muster.host.probe.ProbeRequest.Tls;
+import dev.muster.host.probe.ProbeTls;
 import dev.muster.keeper.manifest.Manifest.Target;
 import dev.muster.keeper.manifest.Template;
 import java.io.File;
@@ -17,7 +17,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URL;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
 
 /**
  * Runs health checks. A check that does not finish before its timeout has failed. Its thread is then interrupted, which closes its
@@ -100,7 +98,7 @@ public final class Prober implements AutoCloseable {
             int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
             String authority = url.getHost() + (port == url.getDefaultPort() ? "" : ":" + port);
             String path = (url.getPath().isEmpty() ? "/" : "") + url.getFile();
-            Tls tls = url.getProtocol().equals("https") ? allocator -> tlsEngine(url.getHost(), port) : null;
+            ProbeTls tls = url.getProtocol().equals("https") ? tls(url.getHost(), port) : null;
             return passes(new ProbeRequest(Sender.KEEPER, Protocol.HTTP, authority, path, tls), url.getHost(), port);
         }
         if (target instanceof Target.Grpc grpc) {
@@ -133,13 +131,14 @@ public final class Prober implements AutoCloseable {
     }
 
     /** The JVM has to trust the certificate, and the certificate has to name the host. */
-    private static SSLEngine tlsEngine(String host, int port) throws GeneralSecurityException {
-        SSLEngine engine = SSLContext.getDefault().createSSLEngine(host, port);
-        engine.setUseClientMode(true);
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        engine.setSSLParameters(parameters);
-        return engine;
+    private static ProbeTls tls(String host, int port) {
+        ProbeTls.Engines engines = (allocator, peer, needsJdk) -> {
+            SSLContext context = SSLContext.getDefault();
+            SSLEngine engine = peer == null ? context.createSSLEngine() : context.createSSLEngine(peer, port);
+            engine.setUseClientMode(true);
+            return engine;
+        };
+        return new ProbeTls(engines, host, "", true);
     }
 
     private static String host(String host, int port) throws IOException {

@@ -5,6 +5,7 @@ import dev.muster.client.Endpoint;
 import dev.muster.config.check.Check;
 import dev.muster.host.probe.ProbeRequest;
 import dev.muster.host.probe.ProbeRequest.Protocol;
+import dev.muster.host.probe.ProbeTls;
 import java.util.Set;
 
 /** What a probe asks, and whom. Immutable. */
@@ -20,12 +21,10 @@ public record ProbeTarget(Check check, Endpoint endpoint) {
             case GRPC -> Protocol.GRPC;
         };
         String resource = protocol == Protocol.GRPC ? check.service() : check.path();
-        return new ProbeRequest(
-                ProbeRequest.Sender.CHECKER,
-                protocol,
-                authority(),
-                resource,
-                usesTls() ? allocator -> tls.newEngine(this, allocator) : null);
+        // Like most of its clients, the probe of PostgreSQL uses TLS if it can, and accepts any certificate.
+        ProbeTls security =
+                usesTls() || protocol == Protocol.POSTGRES ? tls.of(this, usesTls() && check.verify()) : null;
+        return new ProbeRequest(ProbeRequest.Sender.CHECKER, protocol, authority(), resource, security);
     }
 
     private boolean usesTls() {
@@ -34,7 +33,7 @@ public record ProbeTarget(Check check, Endpoint endpoint) {
 
     /** The host and the port as a request names them. */
     private String authority() {
-        String address = endpoint.address();
+        String address = check.serverName().isEmpty() ? endpoint.address() : check.serverName() + ":" + endpoint.port();
         return endpoint.port() == (usesTls() ? HTTPS_PORT : HTTP_PORT)
                 ? address.substring(0, address.lastIndexOf(':'))
                 : address;

@@ -2,17 +2,17 @@
 package dev.muster.sync.probe;
 
 import dev.muster.config.check.Check;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import dev.muster.host.probe.ProbeTls;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /** TLS towards targets. It presents no certificate. Contexts are created when a check needs them. Confined to the event loop. */
@@ -24,32 +24,40 @@ final class TargetTls {
     private final List<X509Certificate> authorities;
     private final Map<Use, SslContext> contexts = new HashMap<>();
 
-    private record Use(boolean verify, boolean http2) {}
+    private record Use(boolean verify, boolean http2, boolean needsJdk) {}
 
     TargetTls(List<X509Certificate> authorities) {
         this.authorities = List.copyOf(authorities);
     }
 
-    SSLEngine newEngine(ProbeTarget target, ByteBufAllocator allocator) throws SSLException {
-        Use use = new Use(target.check().verify(), target.check().kind() == Check.Kind.GRPC);
+    ProbeTls of(ProbeTarget target, boolean verify) {
+        boolean http2 = target.check().kind() == Check.Kind.GRPC;
+        ProbeTls.Engines engines = (allocator, peer, needsJdk) -> {
+            SslContext context = context(new Use(verify, http2, needsJdk));
+            return peer == null
+                    ? context.newEngine(allocator)
+                    : context.newEngine(allocator, peer, target.endpoint().port());
+        };
+        return new ProbeTls(engines, target.endpoint().host(), target.check().serverName(), verify);
+    }
+
+    private SslContext context(Use use) throws SSLException {
         SslContext context = contexts.get(use);
         if (context == null) {
             context = newContext(use);
             contexts.put(use, context);
         }
-        String host = target.endpoint().host();
-        // Certificates have names without the final dot.
-        return context.newEngine(
-                allocator,
-                host.endsWith(".") ? host.substring(0, host.length() - 1) : host,
-                target.endpoint().port());
+        return context;
     }
 
     private SslContext newContext(Use use) throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .sessionCacheSize(CACHED_SESSIONS)
                 .sessionTimeout(SESSION_SECONDS)
-                .endpointIdentificationAlgorithm(use.verify() ? "HTTPS" : null);
+                .endpointIdentificationAlgorithm(null);
+        if (use.needsJdk()) {
+            builder.sslProvider(SslProvider.JDK);
+        }
         if (!use.verify()) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         } else if (!authorities.isEmpty()) {

@@ -2,6 +2,7 @@
 package dev.muster.sync.probe;
 
 import static dev.muster.sync.probe.ScriptedTarget.sends;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +16,8 @@ import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -25,6 +28,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,13 +86,69 @@ final class SocketTransportTest {
         "HTTP/1.1 2000~, bad answer",
         "SSH-2.0~HTTP/1.1 200 OK~, bad answer",
         "HTTP/1.1 200, bad answer",
+        "HTTP/1.1 200 OK~Server: a~, bad answer",
+        "HTTP/1.1 200 OK~Content-Length: 5~~four, bad answer",
+        "HTTP/1.1 200 OK~Content-Length: many~~, bad answer",
+        "HTTP/1.1 200 OK~Transfer-Encoding: chunked~~2~ok~, bad answer",
+        "HTTP/1.1 200 OK~Transfer-Encoding: chunked~~ok~, bad answer",
+        "HTTP/1.1 200 OK~~up to the end of the connection, passed",
         "'', bad answer"
     })
-    void onlyTheFinalStatusLineCounts(String response, String outcome) throws Exception {
+    void finalResponseHasToBeASuccessAndComplete(String response, String outcome) throws Exception {
         try (ScriptedTarget target = ScriptedTarget.of(sends(response.replace("~", "\r\n")))) {
             assertThat(probe("http", target.port(), Map.of("http", "a", "path", "/ready?x=1")))
                     .isEqualTo(outcome);
             assertThat(target.requestLines()).startsWith("GET /ready?x=1 HTTP/1.1", "Host: db.test:" + target.port());
+        }
+    }
+
+    /** The target keeps the connection open, so only the response itself can tell that it is complete. */
+    private static ScriptedTarget stallingAfter(String response, CountDownLatch sent) throws IOException {
+        return ScriptedTarget.of(socket -> {
+            sends(response.replace("~", "\r\n")).run(socket);
+            sent.countDown();
+            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "HTTP/1.1 204 No Content~~",
+                "HTTP/1.1 200 OK~Content-Length: 0~~",
+                "HTTP/1.1 200 OK~content-length:4 ~~four",
+                "HTTP/1.1 200 OK\nContent-Length: 2\n\nok and more",
+                "HTTP/1.1 100~Content-Length: 9~~HTTP/1.1 200~Content-Length: 1~~a",
+                "HTTP/1.1 200 OK~Content-Length: 99~Transfer-Encoding: gzip, Chunked~~A;a=b~0123456789~1~\n~0~Trailer: a~~"
+            })
+    void completeResponsePassesWhileTheConnectionIsOpen(String response) throws Exception {
+        try (ScriptedTarget target = stallingAfter(response, new CountDownLatch(1))) {
+            assertThat(probe("http", target.port(), Map.of("http", "a"))).isEqualTo("passed");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HTTP/1.1 200 OK~, 0, timeout",
+        "HTTP/1.1 200 OK~Content-Length: 200~~, 0, timeout",
+        "HTTP/1.1 200 OK~Content-Length: 200~~, 199, timeout",
+        "HTTP/1.1 200 OK~Transfer-Encoding: chunked~~2~ok~0~, 0, timeout",
+        "HTTP/1.1 200 OK~~, 10, timeout",
+        "HTTP/1.1 200 OK~Content-Length: 3000000~~, 65535, timeout",
+        "HTTP/1.1 200 OK~Content-Length: 3000000~~, 65536, passed",
+        "HTTP/1.1 200 OK~~, 65536, passed",
+        "HTTP/1.1 503 Busy~Content-Length: 200~~, 0, HTTP 503"
+    })
+    void stalledResponsePassesOnlyAfter64KibOfItsBody(String head, int bodyBytes, String expected) throws Exception {
+        CountDownLatch sent = new CountDownLatch(1);
+        try (ScriptedTarget target = stallingAfter(head + "x".repeat(bodyBytes), sent)) {
+            CompletableFuture<String> outcome = start("http", "db.test", target.port(), Map.of("http", "a"));
+            sent.await();
+            if (expected.equals("timeout")) {
+                var unused = transport.thread().schedule(expiry, 50, TimeUnit.MILLISECONDS);
+            }
+
+            assertThat(outcome.get()).isEqualTo(expected);
         }
     }
 
@@ -100,7 +161,7 @@ final class SocketTransportTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"S, passed", "N, passed", "Ecould not fork, not serving", "SSH-2.0, bad answer", "'', bad answer"})
+    @CsvSource({"Ecould not fork, not serving", "SSH-2.0, bad answer", "N, bad answer", "'', bad answer"})
     void postgresHasToAnswer(String answer, String expected) throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<String> outcome =
@@ -110,6 +171,60 @@ final class SocketTransportTest {
                 sends(answer).run(socket);
             }
             assertThat(outcome.get()).isEqualTo(expected);
+        }
+    }
+
+    /** Reads the startup message, and answers it with a message of this type. In the content, a bar stands for a zero byte. */
+    private static void answerStartup(Socket socket, char type, String content) throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        assertThat(in.readNBytes(in.readInt() - 4)).asString(US_ASCII).startsWith("\0\3\0\0user\0muster-checker\0");
+        DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+        out.writeByte(type);
+        out.writeInt(4 + content.length());
+        out.writeBytes(content.replace('|', '\0'));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "R, ||||, passed",
+        "E, SFATAL|C28000|Mno entry in pg_hba.conf||, passed",
+        "E, SFATAL|C08P01|Mno such database||, passed",
+        "E, SFATAL|C57P03|Mthe database system is starting up||, not serving",
+        "E, SFATAL|C53300|Mtoo many clients||, not serving",
+        "E, SFATAL|Mno code||, bad answer",
+        "H, TTP, bad answer"
+    })
+    void postgresHasToAcceptLogins(char type, String content, String expected) throws Exception {
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<String> outcome =
+                    start("postgres", "db.test", listener.getLocalPort(), Map.of("tcp", "a"));
+            try (Socket socket = listener.accept()) {
+                socket.getInputStream().skipNBytes(8);
+                sends("N").run(socket);
+                answerStartup(socket, type, content);
+
+                assertThat(outcome.get()).isEqualTo(expected);
+            }
+        }
+    }
+
+    /** A pooler that demands a client certificate. */
+    @Tag("long")
+    @Test
+    void postgresIsAskedWithoutTlsIfTheHandshakeFails() throws Exception {
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<String> outcome =
+                    start("postgres", "db.test", listener.getLocalPort(), Map.of("tcp", "a"));
+            try (Socket socket = listener.accept()) {
+                socket.getInputStream().skipNBytes(8);
+                sends("S").run(socket);
+                assertThat(socket.getInputStream().read()).as("a TLS handshake").isEqualTo(22);
+            }
+            try (Socket socket = listener.accept()) {
+                answerStartup(socket, 'E', "SFATAL|C08P01|MSSL required||");
+
+                assertThat(outcome.get()).isEqualTo("passed");
+            }
         }
     }
 
