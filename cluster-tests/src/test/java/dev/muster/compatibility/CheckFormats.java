@@ -48,7 +48,7 @@ final class CheckFormats {
         Arrays.stream(CheckProblem.class.getFields())
                 .forEach(problem -> names.add("problem: " + Reflection.value(problem, null)));
         CheckResult result = CheckResult.of(CheckProblem.http(503), "alpha");
-        Stream.of(result, result.confirmed("beta"), result.overruled("beta"))
+        Stream.of(result, result.confirmed("beta"), result.overruled("beta"), result.waiting())
                 .forEach(each -> names.add(CheckResult.METADATA_KEY + "=" + each.toJson()));
     }
 

@@ -3,11 +3,13 @@ package dev.muster.server.check;
 
 import dev.muster.bridge.RunningCheckers;
 import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckResult;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.InstanceName;
 import dev.muster.v1.Instance;
+import dev.muster.v1.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -24,7 +26,7 @@ public final class CheckCensus {
     private static final byte[] KEY = Check.METADATA_KEY.getBytes(StandardCharsets.UTF_8);
     private static final int NAMED_GROUPS = 3;
 
-    private record Known(String group, CheckState state) {}
+    private record Known(String group, CheckState state, boolean waits) {}
 
     private final Supplier<RegistryState> newest;
     private final Map<InstanceName, Known> checks = new HashMap<>();
@@ -42,25 +44,37 @@ public final class CheckCensus {
         return counts;
     }
 
-    /** Returns a sentence for each reason why checks do not run. They name no services, because the status of a node is public. */
-    public List<String> warnings() {
+    /** Returns a sentence for each reason why checks do not run, or why their results wait. They name no services, because the status of a node is public. */
+    public synchronized List<String> warnings() {
         Map<CheckState, List<String>> groups = groupsByState();
-        return Stream.concat(
+        List<String> waiting =
+                checks.values().stream().filter(Known::waits).map(Known::group).toList();
+        return Stream.of(
                         warning(
                                 groups.getOrDefault(CheckState.UNATTENDED, List.of()),
+                                "does not run",
+                                "do not run",
                                 "no checker is responsible; start 'muster checker' for each group, and check that --service covers all services"),
                         warning(
                                 groups.getOrDefault(CheckState.REJECTED, List.of()),
-                                "invalid or not allowed; correct the check or --allow ('muster doctor' names the instances that you may read)"))
+                                "does not run",
+                                "do not run",
+                                "invalid or not allowed; correct the check or --allow ('muster doctor' names the instances that you may read)"),
+                        warning(
+                                waiting,
+                                "fails, but its instance stays up",
+                                "fail, but their instances stay up",
+                                "most hosts of a checker fell silent together, so it waits for up to 60 s; examine those hosts, and the network of the checker"))
+                .flatMap(each -> each)
                 .toList();
     }
 
-    private static Stream<String> warning(List<String> groups, String reason) {
+    private static Stream<String> warning(List<String> groups, String ofOne, String ofMany, String reason) {
         List<String> distinct = groups.stream().distinct().sorted().toList();
         String names = distinct.stream().limit(NAMED_GROUPS).collect(Collectors.joining(", "))
                 + (distinct.size() > NAMED_GROUPS ? " and others" : "");
-        String count = groups.size() == 1 ? "1 health check does" : groups.size() + " health checks do";
-        return groups.isEmpty() ? Stream.of() : Stream.of(count + " not run (group " + names + "): " + reason);
+        String count = groups.size() == 1 ? "1 health check " + ofOne : groups.size() + " health checks " + ofMany;
+        return groups.isEmpty() ? Stream.of() : Stream.of(count + " (group " + names + "): " + reason);
     }
 
     /** Returns the group of each check. */
@@ -99,7 +113,11 @@ public final class CheckCensus {
             Instance instance = record.toInstance();
             String declaration = instance.getMetadataMap().get(Check.METADATA_KEY);
             if (declaration != null) {
-                checks.put(record.key(), new Known(Check.groupOf(declaration), CheckState.of(instance)));
+                boolean waits = instance.getStatus() == Status.STATUS_UP
+                        && CheckResult.in(instance.getMetadataMap())
+                                .filter(CheckResult::waits)
+                                .isPresent();
+                checks.put(record.key(), new Known(Check.groupOf(declaration), CheckState.of(instance), waits));
             }
         }
     }

@@ -110,6 +110,26 @@ final class CheckReportsTest {
     }
 
     @Test
+    void resultThatWaitsIsExplainedAndWarnedOf() {
+        register("muster/checker.default/alpha", Status.STATUS_UP, 0, Map.of());
+        checked("a", Status.STATUS_UP, TIMEOUT.waiting());
+        checked("b", Status.STATUS_UP, TIMEOUT.waiting());
+
+        assertThat(explain(lookup("a")))
+                .contains("its check fails (timeout, seen by alpha, waiting): most hosts")
+                .endsWith("for up to 60 s");
+        assertThat(census.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("2 health checks fail, but their instances stay up (group default): most hosts");
+
+        checked("a", Status.STATUS_DOWN, TIMEOUT);
+        checked("b", Status.STATUS_UP, TIMEOUT.waiting().overruled("beta"));
+
+        assertThat(census.warnings()).isEmpty();
+    }
+
+    @Test
     void countsFollowChangesAndRemovals() {
         register("muster/checker.default/alpha", Status.STATUS_UP, 0, Map.of());
         checked("a", Status.STATUS_DOWN, TIMEOUT);

@@ -56,6 +56,8 @@ final class CheckedSite implements AutoCloseable {
     final Map<Integer, CheckProblem> problems = new HashMap<>();
     /** The checkers that reach no target. */
     final Set<String> blind = new HashSet<>();
+    /** The checkers whose own firewall refuses each connection. */
+    final Set<String> walledIn = new HashSet<>();
     /** The checkers that cannot open sockets. */
     final Set<String> exhausted = new HashSet<>();
 
@@ -178,10 +180,17 @@ final class CheckedSite implements AutoCloseable {
             receiver.accept(List.of());
         }
 
+        private CheckProblem problemOf(int target) {
+            if (blind.contains(host.name())) {
+                return CheckProblem.TIMEOUT;
+            }
+            return walledIn.contains(host.name()) ? CheckProblem.REFUSED : problems.get(target);
+        }
+
         @Override
         public Runnable start(ProbeTarget target, InetSocketAddress address, Consumer<ProbeOutcome> receiver) {
             probes.add(host.name());
-            CheckProblem problem = blind.contains(host.name()) ? CheckProblem.TIMEOUT : problems.get(address.getPort());
+            CheckProblem problem = problemOf(address.getPort());
             AtomicBoolean hasEnded = new AtomicBoolean();
             Consumer<ProbeOutcome> end = outcome -> {
                 if (!hasEnded.getAndSet(true)) {

@@ -26,6 +26,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What checkers decide, one case each, in virtual time. For target 1, beta is the first checker. */
 final class CheckerDecisionsTest {
@@ -220,16 +223,89 @@ final class CheckerDecisionsTest {
         becomes("draining", 22);
     }
 
-    @Test
-    void silenceOfMostHostsWaitsForAMinute() {
-        start(10, "", "beta");
-        site.blind.add("beta");
-        pass(60);
-        assertThat(count(10, "down")).isLessThanOrEqualTo(5);
-        assertThat(site.log).anyMatch(line -> line.contains("most hosts have fallen silent"));
+    private void failAll(int targets, CheckProblem problem) {
+        IntStream.rangeClosed(1, targets).forEach(target -> site.problems.put(target, problem));
+    }
+
+    private long waiting(int targets) {
+        return IntStream.rangeClosed(1, targets)
+                .filter(target -> site.listed(target).matches("up: .*, waiting"))
+                .count();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"refused, beta", "refused, alpha beta", "bad answer, beta", "certificate, alpha beta"})
+    void serviceWhoseHostsAllAnswerIsDownInThePromisedTime(String problem, String names) {
+        start(10, "", names.split(" "));
+        failAll(10, new CheckProblem(problem));
 
         pass(PROMISED_SECONDS);
-        assertThat(count(10, "down")).isEqualTo(10);
+
+        assertThat(count(10, "down: " + problem)).isEqualTo(10);
+    }
+
+    @Test
+    void secondCheckerOverrulesAFirstOneWhoseFirewallRefusesAll() {
+        start(20, "", "beta", "alpha");
+        site.walledIn.add("beta");
+
+        assertThat(site.scheduler.runUntil(() -> count(20, "down") > 0, ofMinutes(2)))
+                .isFalse();
+        assertThat(site.listed(1)).isEqualTo("up: refused, seen by beta, but alpha reaches it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"beta", "alpha beta"})
+    void silenceOfMostHostsWaitsVisiblyForAMinute(String names) {
+        start(40, "", names.split(" "));
+        failAll(40, CheckProblem.TIMEOUT);
+
+        pass(PROMISED_SECONDS);
+        long waiting = waiting(40);
+        assertThat(waiting).isGreaterThanOrEqualTo(20).isEqualTo(40 - count(40, "down"));
+        assertThat(site.log).anyMatch(line -> line.contains("most hosts have fallen silent"));
+        pass(60 - PROMISED_SECONDS);
+        assertThat(waiting(40)).isEqualTo(waiting);
+
+        pass(PROMISED_SECONDS);
+        assertThat(count(40, "down")).isEqualTo(40);
+        assertThat(writes()).isLessThanOrEqualTo(2 * 40);
+    }
+
+    @Test
+    void secondCheckerOverrulesResultsThatWait() {
+        start(40, "", "beta", "alpha");
+        site.blind.add("beta");
+
+        pass(PROMISED_SECONDS);
+        assertThat(waiting(40)).isZero();
+        assertThat(site.listed(1)).isEqualTo("up: timeout, seen by beta, but alpha reaches it");
+        staysFor(120);
+        assertThat(count(40, "up")).isEqualTo(40);
+    }
+
+    @Test
+    void refusalThatOnlyTheSecondCheckerGetsEndsTheWait() {
+        start(40, "", "beta", "alpha");
+        site.blind.add("beta");
+        failAll(40, CheckProblem.REFUSED);
+
+        pass(PROMISED_SECONDS);
+
+        assertThat(count(40, "down")).isEqualTo(40);
+    }
+
+    @Test
+    void resultsThatWaitDisappearWhenTheHostsAnswerAgain() {
+        start(10, "", "beta");
+        site.blind.add("beta");
+        pass(PROMISED_SECONDS);
+        assertThat(waiting(10)).isPositive();
+
+        site.blind.clear();
+        pass(25);
+
+        assertThat(IntStream.rangeClosed(1, 10).mapToObj(site::listed)).containsOnly("up");
     }
 
     @Test

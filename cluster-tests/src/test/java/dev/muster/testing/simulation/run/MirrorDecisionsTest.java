@@ -10,6 +10,9 @@ import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
+import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckProblem;
+import dev.muster.config.check.CheckResult;
 import dev.muster.config.check.ServicePatterns;
 import dev.muster.config.site.SiteReport;
 import dev.muster.core.Limits;
@@ -356,6 +359,25 @@ final class MirrorDecisionsTest {
         remote.resume();
         pass(5);
         assertThat(ids(ORDERS)).contains("east.a").doesNotContain("west.w1");
+    }
+
+    @Test
+    void instancesWhoseResultWaitsCountAtNeitherSite() {
+        CheckResult timeout = CheckResult.of(CheckProblem.TIMEOUT, "alpha");
+        setResult(home, "h1", timeout);
+        stays(3, ORDERS, "h1");
+
+        setResult(home, "h1", timeout.waiting());
+        within(1, ORDERS, "east.e1", "h1");
+
+        setResult(east, "e1", timeout.waiting());
+        within(1, ORDERS, "h1", "west.w1");
+    }
+
+    private static void setResult(Place place, String id, CheckResult result) {
+        place.write(Change.register(instance("orders", id)
+                .metadata(
+                        Map.of(Check.METADATA_KEY, "{\"tcp\":\"http\"}", CheckResult.METADATA_KEY, result.toJson()))));
     }
 
     @Test

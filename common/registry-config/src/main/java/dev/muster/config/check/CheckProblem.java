@@ -30,6 +30,11 @@ public record CheckProblem(String text) {
         return text.startsWith(HTTP) || equals(NOT_SERVING);
     }
 
+    /** Whether nothing came from the host of the target, not even a refusal. */
+    public boolean isSilence() {
+        return equals(TIMEOUT) || equals(UNREACHABLE) || equals(UNKNOWN_NAME);
+    }
+
     /** Whether no probe was sent. This says nothing about the target. */
     public boolean isNotRun() {
         return equals(NOT_ALLOWED) || equals(INVALID);

@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
  * @param seenBy the checker that has found the problem
  * @param confirmedBy a second checker whose probes fail, too; empty if none
  * @param reachedBy a second checker whose probes pass; empty if none
+ * @param waits whether the instance stays up for now, because the checker suspects a partition of its own network
  */
-public record CheckResult(CheckProblem problem, String seenBy, String confirmedBy, String reachedBy) {
+public record CheckResult(CheckProblem problem, String seenBy, String confirmedBy, String reachedBy, boolean waits) {
     /** The entry of the metadata that has the result as JSON. */
     public static final String METADATA_KEY = "muster.check.result";
 
@@ -25,7 +26,7 @@ public record CheckResult(CheckProblem problem, String seenBy, String confirmedB
 
     /** Returns the result of one checker. */
     public static CheckResult of(CheckProblem problem, String seenBy) {
-        return new CheckResult(problem, seenBy, "", "");
+        return new CheckResult(problem, seenBy, "", "", false);
     }
 
     /** Returns the result in the metadata of an instance; nothing if there is none, or none in the form that checkers write. */
@@ -36,7 +37,8 @@ public record CheckResult(CheckProblem problem, String seenBy, String confirmedB
                         new CheckProblem(value(fields, "problem")),
                         value(fields, "seen-by"),
                         value(fields, "confirmed-by"),
-                        value(fields, "reached-by")))
+                        value(fields, "reached-by"),
+                        value(fields, "waits").equals("true")))
                 .filter(result -> !result.problem.text().isEmpty() && !result.seenBy.isEmpty());
     }
 
@@ -47,12 +49,17 @@ public record CheckResult(CheckProblem problem, String seenBy, String confirmedB
 
     /** Returns a copy with a second checker that agrees. */
     public CheckResult confirmed(String checker) {
-        return new CheckResult(problem, seenBy, checker, "");
+        return new CheckResult(problem, seenBy, checker, "", false);
     }
 
     /** Returns a copy with a second checker that reaches the target. */
     public CheckResult overruled(String checker) {
-        return new CheckResult(problem, seenBy, "", checker);
+        return new CheckResult(problem, seenBy, "", checker, false);
+    }
+
+    /** Returns a copy that does not change the status yet. */
+    public CheckResult waiting() {
+        return new CheckResult(problem, seenBy, "", "", true);
     }
 
     /** Returns the entry of the metadata. */
@@ -62,6 +69,7 @@ public record CheckResult(CheckProblem problem, String seenBy, String confirmedB
         fields.put("seen-by", seenBy);
         fields.put("confirmed-by", confirmedBy);
         fields.put("reached-by", reachedBy);
+        fields.put("waits", waits ? "true" : "");
         fields.values().removeIf(String::isEmpty);
         return FlatJson.write(fields);
     }
@@ -70,12 +78,17 @@ public record CheckResult(CheckProblem problem, String seenBy, String confirmedB
     public String text() {
         return problem + ", seen by " + seenBy
                 + (confirmedBy.isEmpty() ? "" : " and " + confirmedBy)
-                + (reachedBy.isEmpty() ? "" : ", but " + reachedBy + " reaches it");
+                + (reachedBy.isEmpty() ? "" : ", but " + reachedBy + " reaches it")
+                + (waits ? ", waiting" : "");
     }
 
     /** Returns, for example, "its check fails (timeout, seen by alpha and beta)". */
     public String sentence() {
         String state = problem.isNotRun() ? "does not run" : reachedBy.isEmpty() ? "fails" : "fails for one checker";
-        return "its check " + state + " (" + text() + ")";
+        return "its check " + state + " (" + text() + ")"
+                + (waits
+                        ? ": most hosts of that checker fell silent together, which may be a fault of its network,"
+                                + " so the status stays for up to 60 s"
+                        : "");
     }
 }

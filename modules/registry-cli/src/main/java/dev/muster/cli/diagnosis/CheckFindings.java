@@ -87,6 +87,10 @@ final class CheckFindings {
                     problem,
                     "correct the check as 'muster explain' says, or add its address to --allow of the checkers");
         }
+        if (result.waits()) {
+            return Finding.warning(
+                    SUBJECT, problem, "examine the hosts of the instances, and the network of " + result.seenBy());
+        }
         return result.reachedBy().isEmpty()
                 ? Finding.note(SUBJECT, problem, "check that its program runs and answers")
                 : Finding.warning(

@@ -34,6 +34,9 @@ final class CheckCycle implements Runnable {
     private Listed listed;
     private Roles roles;
     private Evidence evidence = Evidence.NONE;
+    /** The problem whose details the log has since the instance was last set up. */
+    private @Nullable CheckProblem logged;
+
     private long askedSince;
     /** Whether a probe or a write is under way. */
     private boolean isBusy;
@@ -79,6 +82,9 @@ final class CheckCycle implements Runnable {
             return false;
         }
         listed = before.with(next, context.now());
+        if (listed.status() == InstanceStatus.UP && before.status() != InstanceStatus.UP) {
+            logged = null;
+        }
         if (listed.status() != before.status() || !hasDuty()) {
             evidence = Evidence.NONE;
         }
@@ -186,6 +192,9 @@ final class CheckCycle implements Runnable {
                             "a probe of " + listed.instance().key() + " has no result: " + unknown.reason());
             probeBy(now + REPEAT_MILLIS);
         } else if (mayWrite()) {
+            if (outcome instanceof ProbeOutcome.Failed failed) {
+                logOnce(failed);
+            }
             evidence = evidence.with(
                     outcome instanceof ProbeOutcome.Failed failed ? Optional.of(failed.problem()) : Optional.empty(),
                     now);
@@ -198,9 +207,18 @@ final class CheckCycle implements Runnable {
         }
     }
 
+    private void logOnce(ProbeOutcome.Failed failed) {
+        if (!failed.detail().isEmpty() && !failed.problem().equals(logged)) {
+            logged = failed.problem();
+            context.log()
+                    .tell("a probe of " + listed.instance().key() + " has failed (" + failed.problem() + "): "
+                            + failed.detail());
+        }
+    }
+
     private void decide(ProbeTarget probed, long now) {
         String host = probed.endpoint().host();
-        if (evidence.problem().map(CheckProblem::isAnswer).orElse(true)) {
+        if (evidence.problem().filter(CheckProblem::isSilence).isEmpty()) {
             context.guard().answered(host);
         } else if (roles.isFirst() && evidence.failuresInARow() == 1 && listed.status() == InstanceStatus.UP) {
             context.guard().fellSilent(host, now);

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param roles who runs the check
  * @param evidence the probes of this checker
  * @param askedSince since when the second checker can have known the listed result
- * @param heldUntil until when timeouts of this host are ignored, because the checker may be partitioned
+ * @param heldUntil until when silence of this host changes no status, because the checker may be partitioned
  * @param now the time
  */
 record CheckEvaluation(
@@ -61,6 +61,7 @@ record CheckEvaluation(
 
     private Decision secondFails(CheckResult silence) {
         boolean isSure = evidence.failuresInARow() >= 2
+                && !(silence.waits() && evidence.problem().orElseThrow().isSilence())
                 && (!silence.reachedBy().equals(roles.self()) || evidence.reachesThreshold(check));
         return isSure && !listed.isDown() && silence.seenBy().equals(roles.first())
                 ? write(InstanceStatus.DOWN, silence.confirmed(roles.self()))
@@ -74,10 +75,10 @@ record CheckEvaluation(
         if (!evidence.reachesThreshold(check)) {
             return Decision.NOTHING;
         }
-        if (problem.needsConfirmation() && now < heldUntil) {
-            return Decision.waitUntil(heldUntil);
-        }
         CheckResult own = CheckResult.of(problem, roles.self());
+        if (problem.isSilence() && now < heldUntil) {
+            return hold(own);
+        }
         return switch (listed.status()) {
             case DOWN -> staysDown(own);
             case DRAINING -> Decision.of(newReason(own));
@@ -87,20 +88,32 @@ record CheckEvaluation(
         };
     }
 
+    /** Keeps the status, but shows the result. So the second checker can overrule it, and a failover need not wait. */
+    private Decision hold(CheckResult own) {
+        boolean isShown = listed.silence()
+                .filter(shown -> !shown.reachedBy().isEmpty()
+                        || (shown.waits() && shown.seenBy().equals(roles.self())))
+                .isPresent();
+        return listed.status() != InstanceStatus.UP || isShown
+                ? Decision.waitUntil(heldUntil)
+                : new Decision(listed.update(InstanceStatus.UP, Optional.of(own.waiting())), heldUntil);
+    }
+
     private Decision askSecond(CheckResult own) {
         String reachedBy = listed.silence().map(CheckResult::reachedBy).orElse("");
         if (roles.second().isEmpty() && (reachedBy.isEmpty() || reachedBy.equals(roles.self()))) {
             return write(InstanceStatus.DOWN, own);
         }
+        long end = askedSince + SECOND_OPINION_MILLIS;
+        // The second checker does not confirm a result that waits, but it has had its time to overrule an old one.
         if (listed.silence()
-                .filter(silence -> silence.seenBy().equals(roles.self()))
+                .filter(silence -> silence.seenBy().equals(roles.self()) && (!silence.waits() || now >= end))
                 .isEmpty()) {
             return new Decision(listed.update(listed.status(), Optional.of(own)), now + SECOND_OPINION_MILLIS);
         }
         if (reachedBy.equals(roles.second())) {
             return Decision.NOTHING;
         }
-        long end = askedSince + SECOND_OPINION_MILLIS;
         return now < end ? Decision.waitUntil(end) : write(InstanceStatus.DOWN, own);
     }
 
@@ -118,7 +131,7 @@ record CheckEvaluation(
     /** Another problem has to repeat itself, so that a target that fails in changing ways causes few writes. */
     private Optional<Change> newReason(CheckResult own) {
         boolean isNew = listed.result()
-                .map(old -> !old.problem().equals(own.problem()) && evidence.repeats() >= 2)
+                .map(old -> old.waits() || (!old.problem().equals(own.problem()) && evidence.repeats() >= 2))
                 .orElse(true);
         return isNew ? listed.update(listed.status(), Optional.of(own)) : Optional.empty();
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * Notices that most hosts have fallen silent together. The network of the checker is then the likelier cause, so it waits before it
- * writes about them. The wait ends by itself, and for one host with any answer from it. Not thread-safe.
+ * sets them down. The wait ends by itself, and for one host with anything from it, also a refusal. Not thread-safe.
  */
 final class SilenceGuard {
     private static final int MIN_HOSTS = 4;

@@ -7,6 +7,7 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceSummary;
 import dev.muster.client.ServiceView;
+import dev.muster.config.check.CheckResult;
 import dev.muster.core.name.ServiceName;
 import dev.muster.sync.follow.ServiceFollower;
 import dev.muster.sync.sites.Sites;
@@ -141,12 +142,17 @@ final class FollowedCluster {
         return problem(service).filter(CallFailures::isDenial).isPresent();
     }
 
-    /** Selects the instances of a service that take requests, or their copies. */
+    /** Selects the instances of a service that take requests, or their copies. Those that only a guard keeps listed do not count. */
     List<ServiceInstance> takingRequests(ServiceName service, List<ServiceInstance> instances) {
-        Set<String> heldIds = held.of(service);
+        Set<String> doubtful = new HashSet<>(held.of(service));
+        known(service).stream()
+                .filter(each -> CheckResult.in(each.metadata())
+                        .filter(CheckResult::waits)
+                        .isPresent())
+                .forEach(each -> doubtful.add(each.id()));
         return instances.stream()
                 .filter(each -> each.status() == InstanceStatus.UP && each.weight() > 0)
-                .filter(each -> !heldIds.contains(each.id()))
+                .filter(each -> !doubtful.contains(each.id()))
                 .toList();
     }
 

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,7 @@ final class RunningCheckerTest {
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final MusterTestServer registry = closedLater(MusterTestServer.start());
     private final MusterClient client = closedLater(MusterClient.connect(registry.endpoint()));
+    private final List<String> log = new CopyOnWriteArrayList<>();
     private final ServiceView view = client.view("db");
 
     private <T extends AutoCloseable> T closedLater(T resource) {
@@ -65,7 +67,7 @@ final class RunningCheckerTest {
         CheckerOptions options = new CheckerOptions(
                 name, "host", "default", ServicePatterns.ALL, AllowList.parse(List.of("127.0.0.1:" + port)));
         closedLater(RunningChecker.start(
-                closedLater(MusterClient.connect(registry.endpoint())), options, authorities, line -> {}));
+                closedLater(MusterClient.connect(registry.endpoint())), options, authorities, log::add));
     }
 
     private void register(String id, String protocol, String host, int port, String check) {
@@ -117,6 +119,26 @@ final class RunningCheckerTest {
 
         var unused = startTarget(protocol, port, certificate);
         await().until(this::listed, List.of("one UP")::equals);
+    }
+
+    @Tag("long")
+    @Test
+    void logHasTheTextOfATlsErrorOnce(@TempDir Path folder) throws IOException {
+        TargetCertificate certificate = TargetCertificate.create(folder, "db.test");
+        ScriptedTarget target = closedLater(new ScriptedTarget(certificate.newListener(), 0, sends(OK)));
+        register("named", "https", "127.0.0.1", target.port(), "{'http':'a','every':'1h','server-name':'db.test'}");
+        register("wrong", "https", "127.0.0.1", target.port(), "{'http':'a','every':'1s','server-name':'web.test'}");
+
+        startChecker("alpha", target.port(), certificate.authorities());
+
+        await().until(this::listed, List.of("named UP", "wrong DOWN certificate")::equals);
+        await().until(() -> target.accepted() > 4);
+        assertThat(log)
+                .filteredOn(line -> line.startsWith("a probe"))
+                .singleElement()
+                .asString()
+                .startsWith("a probe of default/db/wrong has failed (certificate): the certificate is not for web.test")
+                .contains("db.test");
     }
 
     @Tag("long")
