@@ -180,7 +180,7 @@ final class EventFeed implements EventStream {
         for (Event event : frame.getEventsList()) {
             try {
                 listener.accept(EventMapper.event(event));
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn("an event listener failed at event {}; it receives the next event", event.getSequence(), e);
             }
         }

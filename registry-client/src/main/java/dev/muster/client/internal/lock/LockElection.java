@@ -196,7 +196,7 @@ public final class LockElection implements Election {
                 if (before == Phase.LEADING) {
                     candidate.onLost();
                 }
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn("the candidate of the election {} failed to end its work", name(), e);
             } finally {
                 if (before != Phase.OVER) {

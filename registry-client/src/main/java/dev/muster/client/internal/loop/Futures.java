@@ -9,16 +9,25 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Utilities for futures. Stateless. */
 public final class Futures {
+    private static final Logger LOG = LoggerFactory.getLogger(Futures.class);
+
     private Futures() {}
 
-    /** Calls the listener with the value or the original failure when the future completes. */
+    /** Calls the listener with the value or the original failure when the future completes. Its own failure is logged. */
     public static <T> void whenDone(
             CompletableFuture<T> future, BiConsumer<? super @Nullable T, ? super @Nullable Throwable> listener) {
-        var unused = future.whenComplete(
-                (value, failure) -> listener.accept(value, failure == null ? null : unwrap(failure)));
+        var unused = future.whenComplete((value, failure) -> {
+            try {
+                listener.accept(value, failure == null ? null : unwrap(failure));
+            } catch (Throwable e) {
+                LOG.error("unexpected failure in the client; please report it", e);
+            }
+        });
     }
 
     /** Returns the original failure. A future that depends on another one wraps it. */

@@ -82,7 +82,7 @@ public final class Listeners<T> {
             }
             try {
                 consumer.accept(value);
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 LOG.warn("a listener failed; it receives the next value", e);
             }
         }

@@ -92,7 +92,7 @@ public final class NettyEventLoop implements EventLoop {
 
     @Override
     public Worker newWorker(String name) {
-        return new ThreadWorker(name);
+        return new ThreadWorker(name, this);
     }
 
     @Override
@@ -117,7 +117,7 @@ public final class NettyEventLoop implements EventLoop {
         }
         try {
             task.run();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             report(e);
         }
     }

@@ -202,6 +202,20 @@ class EventLogTest {
     }
 
     @Test
+    void feedGoesOnAfterAnErrorOfItsListener() {
+        var unused = muster.client.events().tail(EventQuery.all(), event -> {
+            received.add(event.sequence());
+            throw new NoClassDefFoundError("planned");
+        });
+        FakeTail stream = node.nextTail();
+
+        stream.send(1, 2);
+        stream.send(3, 3);
+
+        await().until(() -> received.size() == 3);
+    }
+
+    @Test
     void slowListenerIsSentNoMoreEventsMeanwhile() throws InterruptedException {
         CountDownLatch resume = new CountDownLatch(1);
         EventStream feed = muster.client.events().tail(EventQuery.all(), event -> {

@@ -95,7 +95,7 @@ public final class ManualEventLoop implements EventLoop {
 
     @Override
     public Worker newWorker(String name) {
-        ThreadWorker worker = new ThreadWorker(name);
+        ThreadWorker worker = new ThreadWorker(name, this);
         workers.put(name, worker);
         if (!workersStart.isDone()) {
             worker.execute(workersStart::join);

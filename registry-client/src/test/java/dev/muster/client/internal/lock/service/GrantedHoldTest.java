@@ -28,6 +28,20 @@ final class GrantedHoldTest extends ServiceFixture {
     }
 
     @Test
+    void pauseAfterARenewalCountsFromItsSending() {
+        acquire(BILLING);
+        muster.loop.advance(RENEWAL);
+        var renewal = node.nextRenewal();
+        muster.loop.advance(Duration.ofMillis(100));
+        node.confirm(renewal, TTL);
+        settle(0);
+
+        muster.loop.advance(RENEWAL.minusMillis(100));
+
+        assertThat(node.nextRenewal().request().getHandle()).isEqualTo(ScriptedNode.HANDLE);
+    }
+
+    @Test
     void lockThatWasTakenAwayIsNoticedSoonAndReleasedWhenItIsClosed() {
         HeldLock lock = acquire(BILLING.ttl(HOUR));
 
