@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { randomUUID } from 'node:crypto';
 import { env } from 'node:process';
-import { debuglog } from 'node:util';
 import { checkKeys, checkNumber, checkTime } from './arguments.js';
 import { tlsSource, tokenSource } from './credentials.js';
 import { MusterError } from './errors.js';
 import { readInstance } from './instance.js';
 import { Lock } from './lock.js';
+import { DEFAULT_LOGGER, harmless } from './logger.js';
 import { Node } from './node.js';
 import { Registration } from './registration.js';
 import { Task } from './task.js';
@@ -16,11 +16,6 @@ import { View } from './view.js';
 /** @import * as api from '../index.js' */
 
 const OPTIONS = ['endpoints', 'namespace', 'timeout', 'token', 'tokenFile', 'cacert', 'cert', 'key', 'logger'];
-
-const debug = debuglog('muster');
-
-/** @type {api.Logger} */
-const DEFAULT_LOGGER = { debug, info: debug, warn: (message) => process.emitWarning(message, 'MusterWarning') };
 
 /**
  * Documented in index.d.ts.
@@ -51,7 +46,7 @@ export class Client {
       nodes: addresses.map((address) => new Node(address.includes('://') ? address : `${scheme}://${address}`, tls)),
       token: token || tokenFile ? tokenSource(token, tokenFile) : tokenSource(env.MUSTER_TOKEN, env.MUSTER_TOKEN_FILE),
       timeout: checkTime('timeout', timeout, 1),
-      logger,
+      logger: harmless(logger),
     });
   }
 

@@ -4,7 +4,7 @@ import { once, setMaxListeners } from 'node:events';
 import { hostname } from 'node:os';
 import { checkTime } from './arguments.js';
 import { MusterError, toMusterError } from './errors.js';
-import { ROUND, now, pause } from './time.js';
+import { ROUND, now, pauseUntil } from './time.js';
 
 /** @import { LockOptions } from '../index.js' */
 /** @import { Task } from './task.js' */
@@ -74,8 +74,11 @@ export class Lock {
     this.#extend(grant);
     // The work may still run when the client closes, so the lock is then lost, and not released.
     task.abandon = async () => (task.signal.aborted ? task.done : this.#lose('the client is closed'));
-    task.settle();
-    while (await pause(Math.min(2500, this.#ttl / 6), this.signal)) {
+    // Work that began while the loop reads its sockets could block twice, there and in setImmediate, before any timer.
+    setImmediate(() => task.settle());
+    // The validity counts from the sending, so the pause does, too.
+    for (let { sentAt } = grant; await pauseUntil(sentAt + Math.min(2500, this.#ttl / 6), this.signal); ) {
+      sentAt = now();
       try {
         this.#extend(await this.#call('renew', { handle: grant.body.handle }, this.remaining));
         task.problem = undefined;

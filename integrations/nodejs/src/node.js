@@ -18,9 +18,14 @@ import { now } from './time.js';
  * @typedef {{ status?: number, retryAfter?: string, chunks: AsyncIterable<string> }} Response
  */
 
+/** The events of a socket that connects. Each needs a turn of the event loop. */
+const STEPS = ['lookup', 'connectionAttempt', 'connect', 'secureConnect'];
+
 /** An address of the registry with its idle connections. */
 export class Node {
   failedAt = -Infinity;
+  /** Then the address is right, whatever fails later. */
+  hasAnswered = false;
   #prefix;
   #tls;
   #agent;
@@ -34,6 +39,7 @@ export class Node {
       throw new TypeError(`endpoint: ${url} (expected: host:port, or a URL with http or https)`);
     }
     this.url = url;
+    this.hasPort = /^[^/]*\/\/[^/]*:\d+(\/|$)/.test(url);
     this.#prefix = new URL(url).pathname.replace(/\/$/, '');
     this.#tls = url.startsWith('https:') ? tls : undefined;
     // A resumed TLS session would keep a certificate that has been renewed since.
@@ -54,6 +60,7 @@ export class Node {
     request.once('socket', (socket) => {
       if (socket.connecting) socket.once(this.#tls ? 'secureConnect' : 'connect', () => (connected = true));
       else connected = true;
+      if (socket.connecting) for (const step of STEPS) socket.on(step, () => watchdog.progress());
     });
     const abort = () => request.destroy();
     const watchdog = new Watchdog(() => {
@@ -67,7 +74,7 @@ export class Node {
       signal?.removeEventListener('abort', abort);
     };
     /** @param {unknown} error */
-    const failure = (error) => new Retry(expired ? 'timed out' : describe(error), { uncertain: connected });
+    const failure = (error) => new Retry(expired ? 'timed out' : describe(error, this), { uncertain: connected });
 
     /** @param {http.IncomingMessage} response */
     async function* read(response) {
@@ -111,6 +118,7 @@ class Watchdog {
   /** @type {NodeJS.Timeout | undefined} */ #timer;
   /** @type {NodeJS.Immediate | undefined} */ #immediate;
   #expire;
+  #time = 0;
 
   /** @param {() => void} expire */
   constructor(expire) {
@@ -120,12 +128,19 @@ class Watchdog {
   /** @param {number} time */
   expect(time) {
     this.cancel();
+    this.#time = time;
     this.#timer = setTimeout(() => (this.#immediate = setImmediate(this.#expire)), time);
+  }
+
+  /** Starts again if the time is over, because the step had only waited for the event loop. */
+  progress() {
+    if (this.#immediate) this.expect(this.#time);
   }
 
   cancel() {
     clearTimeout(this.#timer);
     clearImmediate(this.#immediate);
+    this.#immediate = undefined;
   }
 }
 
@@ -147,13 +162,16 @@ function lookup(host, options, done) {
   dns.lookup(host, options, (error, found, family) => done(error, Array.isArray(found) ? rotate(found) : found, family));
 }
 
-/** @param {unknown} error */
-function describe(error) {
+/**
+ * @param {unknown} error
+ * @param {Node} node
+ */
+function describe(error, node) {
   const { code = '', message } = /** @type {NodeJS.ErrnoException} */ (error);
   if (/alert.*(certificate|unknown ca)/.test(message)) {
     return `${message.trim()} (expected: the options cert and key, with a certificate that the node trusts)`;
   }
-  return /^(HPE_|ECONNRESET)/.test(code)
+  return /^(HPE_|ECONNRESET)/.test(code) && !node.hasAnswered
     ? `${message} (expected: the HTTP port of a node, 7442 by default, with TLS if it needs that)`
     : message || code;
 }

@@ -4,7 +4,7 @@ import { EventEmitter } from 'node:events';
 import { checkTime } from './arguments.js';
 import { toMusterError } from './errors.js';
 import { writeInstance } from './instance.js';
-import { ROUND, backoff, now, pause } from './time.js';
+import { ROUND, backoff, now, pause, pauseUntil } from './time.js';
 import { path } from './transport.js';
 
 /** @import { InstanceInit, RegistrationOptions, State } from '../index.js' */
@@ -68,7 +68,9 @@ export class Registration extends EventEmitter {
 
   async #run() {
     const task = this.#task;
-    for (let delay = 0, failures = 0; await pause(delay, task.signal); ) {
+    await pause(0); // The caller adds its listeners first.
+    for (let due = 0, failures = 0; await pauseUntil(due, task.signal); ) {
+      const sentAt = now();
       try {
         if (!(await this.#isListed(await this.#renew()))) {
           this.#setState('registering');
@@ -79,7 +81,7 @@ export class Registration extends EventEmitter {
         this.#setState('registered');
         task.settle();
         failures = 0;
-        delay = this.#ttl / (3 + Math.random());
+        due = sentAt + this.#ttl / (3 + Math.random());
       } catch (thrown) {
         if (task.signal.aborted) return;
         const error = toMusterError(thrown);
@@ -89,7 +91,7 @@ export class Registration extends EventEmitter {
           throw error;
         }
         this.#setState('registering');
-        delay = backoff(++failures, Math.min(2000, this.#ttl / 6));
+        due = now() + backoff(++failures, Math.min(2000, this.#ttl / 6));
       }
     }
   }
@@ -144,10 +146,12 @@ export class Registration extends EventEmitter {
   }
 
   async #giveNotice() {
+    let sentAt = now();
     await this.#call('PATCH', this.#path, { status: 'draining', incarnation: this.#incarnation });
     const end = now() + this.#drain;
     while (now() < end) {
-      await pause(Math.min(end - now(), this.#ttl / 3));
+      await pauseUntil(Math.min(end, sentAt + this.#ttl / 3));
+      sentAt = now();
       await this.#renew();
     }
   }

@@ -31,9 +31,17 @@ export class Task {
    */
   start(run, cleanUp) {
     this.done = run()
-      .catch((error) => this.settle(toMusterError(error)))
+      .catch((error) => this.#endWith(error))
       .then(cleanUp)
       .catch((error) => this.transport.logger.warn(`the ${this.name} is left to expire: ${error.message}`));
+  }
+
+  /** @param {unknown} error */
+  #endWith(error) {
+    const problem = toMusterError(error);
+    if (!this.signal.aborted) this.problem = problem;
+    if (problem !== error) this.transport.logger.warn(`the ${this.name} has ended: ${inspect(error)}`);
+    this.settle(problem);
   }
 
   close() {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { nextTick } from 'node:process';
 import { setTimeout } from 'node:timers/promises';
 
 /** The time for a call in the background: enough for a silent node and an election. */
@@ -12,6 +13,17 @@ export const now = () => performance.now();
  * @param {AbortSignal} [signal]
  */
 export const pause = (time, signal) => setTimeout(Math.max(0, time), true, { signal }).catch(() => false);
+
+/**
+ * Like `pause`, but needs no turn of the event loop if the time has come. In a blocked loop, each turn costs a block.
+ * @param {number} end
+ * @param {AbortSignal} [signal]
+ */
+export async function pauseUntil(end, signal) {
+  if (end > now()) return pause(end - now(), signal);
+  await new Promise((resolve) => nextTick(resolve)); // The connection of the last call becomes free.
+  return !signal?.aborted;
+}
 
 /**
  * @param {number} failures

@@ -89,6 +89,7 @@ export class Transport {
       try {
         const response = await this.#send(node, { ...request, patience: Math.min(wait + limit, deadline - sentAt) });
         const answer = await readJson(response);
+        node.hasAnswered ||= Boolean(answer.epochId);
         if (response.status === 401) node.disconnect(); // A new connection may have a renewed certificate.
         if (response.status !== 200 || !answer.epochId) throw refusal(response, answer);
         this.checkEpoch(answer);
@@ -129,6 +130,7 @@ export class Transport {
     const headers = { accept: 'text/event-stream', 'last-event-id': lastId };
     const response = await this.#send(node, { ...request, method: 'GET', headers });
     if (response.status !== 200) throw refusal(response, await readJson(response));
+    node.hasAnswered = true;
     onOpen();
     let rest = '';
     for await (const chunk of response.chunks) {
@@ -146,7 +148,8 @@ export class Transport {
    * @param {Retry} retry
    */
   failed(node, retry) {
-    this.lastFailure = `${node.url}: ${retry.message}`;
+    const hint = node.hasPort || node.hasAnswered ? '' : ' (the endpoint has no port; that of a node is 7442 by default)';
+    this.lastFailure = `${node.url}: ${retry.message}${hint}`;
     this.logger.debug(this.lastFailure);
     if (retry.after) return new MusterError('LIMIT', this.lastFailure);
     node.fail();

@@ -2,15 +2,19 @@
 // What is special to Node.js. Needs a registry for tests in MUSTER_HTTP_ENDPOINTS; the scenarios cover its faults.
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { getEventListeners, once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { rootCertificates } from 'node:tls';
 import { Client } from 'muster-client';
+import { Retry } from '../src/errors.js';
+import { Node } from '../src/node.js';
+import { Transport } from '../src/transport.js';
 
 const endpoints = ['http://10.0.0.5:8080'];
 const LONGEST = 60_000;
@@ -26,6 +30,16 @@ function open(t, options) {
 async function until(condition) {
   const signal = AbortSignal.timeout(LONGEST);
   while (!(await condition())) await setTimeout(10, null, { signal });
+}
+
+const block = (time) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, time);
+
+/** Works as a batch job does, with one turn of the event loop after each step. */
+async function workInSteps(count, time) {
+  for (let step = 0; step < count; step++) {
+    block(time);
+    await setImmediate();
+  }
 }
 
 async function hasWaiters(name) {
@@ -235,13 +249,88 @@ test('a blocked event loop knows that its lock is lost, and registers again', as
   await view.instances();
   const lock = await client.lock(name, { ttl: 3000 });
 
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3500);
+  block(3500);
 
   assert.equal(lock.held, false);
   assert.equal(lock.signal.reason.code, 'LOCK_LOST');
   assert.ok(view.age > 3000);
   await until(() => view.age < 3000 && view.current.length && registration.state === 'registered');
   assert.equal(lock.held, false);
+});
+
+test('a lock and a lease outlast a series of blocks of a quarter of their ttl', async (t) => {
+  const { client, name } = open(t);
+  const states = [];
+  const registration = await client.register({ service: name, id: 'a', endpoints }, { ttl: 4000, drain: 0 });
+  registration.on('state', (state) => states.push(state));
+  const lock = await client.lock(name, { ttl: 4000 });
+
+  await workInSteps(6, 1000);
+
+  assert.deepEqual([lock.held, states], [true, []]);
+  await lock.release();
+});
+
+test('with blocks of a fifteenth of its ttl, a lock also outlasts the end of its connection', async (t) => {
+  const { client, name } = open(t);
+  const sockets = [];
+  const collect = ({ socket }) => sockets.push(socket);
+  subscribe('net.client.socket', collect);
+  t.after(() => unsubscribe('net.client.socket', collect));
+  const lock = await client.lock(name, { ttl: 3000 });
+  await workInSteps(3, 200);
+
+  for (const socket of sockets.splice(0)) socket.resetAndDestroy();
+  await workInSteps(12, 200);
+
+  assert.ok(lock.held && sockets.length);
+  await lock.release();
+});
+
+test('blocks that are longer than the patience with a node do not prevent a connection', async (t) => {
+  const { client, name } = open(t);
+  let instances;
+  await setImmediate();
+  void client.lookup(name).then((answer) => (instances = answer));
+  await new Promise((resolve) => process.nextTick(resolve)); // The connection begins.
+
+  await workInSteps(3, 1100);
+
+  assert.deepEqual(instances, []);
+});
+
+test('a logger that throws ends nothing', async (t) => {
+  const fail = () => assert.fail('planned');
+  const { client, name } = open(t, { logger: { debug: fail, info: fail, warn: fail } });
+  const warning = once(process, 'warning');
+  const registration = await client.register({ service: name, id: 'a', endpoints }, { drain: 0 });
+
+  assert.equal(registration.state, 'registered');
+  assert.match((await warning)[0].message, /the logger has failed/);
+});
+
+test('only an endpoint that has never answered gets a hint at the port', async (t) => {
+  let answers = true;
+  const list = JSON.stringify({ epochId: '1', epochOrdinal: 1, revision: 1, instances: [] });
+  const server = http.createServer(({ socket }, response) => (answers ? response.end(list) : socket.resetAndDestroy()));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const options = { endpoints: `127.0.0.1:${server.address().port}`, timeout: 1000 };
+  const { client } = open(t, options);
+  await client.lookup('orders');
+  answers = false;
+
+  await assert.rejects(client.lookup('orders'), ({ message }) => !message.includes('7442'));
+  await assert.rejects(open(t, options).client.lookup('orders'), /7442/);
+});
+
+test('an endpoint without a port is told the usual one', () => {
+  const failure = (url) => {
+    const node = new Node(url);
+    return new Transport({ nodes: [node], logger: { debug() {} } }).failed(node, new Retry('refused')).message;
+  };
+  for (const url of ['http://alpha', 'http://[::1]/a:1']) assert.match(failure(url), /has no port.*7442/);
+  for (const url of ['http://alpha:80', 'http://[::1]:1/a']) assert.doesNotMatch(failure(url), /7442/);
 });
 
 test('a closed client loses its lock, and leaves the release to the holder', async (t) => {

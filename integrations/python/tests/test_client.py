@@ -20,6 +20,7 @@ from queue import Queue
 from uuid import uuid4
 
 import muster
+from muster._transport import Retry
 
 URL = "http://10.0.0.5:8080"
 LONGEST = 60
@@ -70,6 +71,7 @@ class SlowNode(BaseHTTPRequestHandler):
             self.rfile.read()
             return
         self.server.answered.append(self.path.split("/")[-1])
+        time.sleep(self.server.delay)
         body = dict.fromkeys(["epochId", "epochOrdinal", "revision", "lease", "incarnation", "instances", "token"], 1)
         body.update(handle="h", validMillis=60_000)
         denial = {"code": "PERMISSION_DENIED", "message": "ask an operator", "hint": "ask an operator for a role"}
@@ -87,7 +89,7 @@ class SlowNodeTest(unittest.TestCase):
         node.socket.listen(1000)
         node.handle_error = lambda *_: None  # The client may hang up before an answer.
         node.burst, node.answered, node.unanswered = False, [], []
-        node.denial = {}
+        node.denial, node.delay = {}, 0
         threading.Thread(target=node.serve_forever, args=(0.01,)).start()
         self.addCleanup(node.server_close)
         self.addCleanup(node.shutdown)
@@ -128,6 +130,32 @@ class SlowNodeTest(unittest.TestCase):
             view = client.view("orders")
             until(lambda: "alert" in str(view.problem))
             self.assertIn("options cert and key", str(view.problem))
+
+    def test_pause_after_a_renewal_counts_from_its_sending(self):
+        self.node.delay, sent = 0.25, []
+        self.client._transport._token = lambda: sent.append(time.monotonic())
+        for start, longest_pause in [
+            (lambda: self.client.lock("a", ttl=3), 0.6),
+            (lambda: self.client.register("a", "a", URL, ttl=3, drain=0), 0.99),
+        ]:
+            with start():
+                sent.clear()
+                until(lambda: len(sent) > 2)
+                self.assertLess(min(sent[1] - sent[0], sent[2] - sent[1]), longest_pause + 0.005)
+
+    def test_only_an_endpoint_that_has_never_answered_gets_a_hint_at_the_port(self):
+        address = f"127.0.0.1:{self.node.server_port}"
+        known, new = muster.Client(address, timeout=1), muster.Client(address, timeout=1)
+        known.lock("a").acquire().release()
+        self.node.RequestHandlerClass = lambda connection, *_: connection.recv(65536)
+        self.assertRaisesRegex(muster.UnavailableError, "^(?!.*7442)", known.lookup, "orders")
+        self.assertRaisesRegex(muster.UnavailableError, "7442", new.lookup, "orders")
+
+    def test_endpoint_without_a_port_is_told_the_usual_one(self):
+        for endpoint, pattern in ("alpha", "has no port.*7442"), ("alpha:80", "refused$"):
+            transport = muster.Client(endpoint)._transport
+            self.assertEqual(transport.nodes[0]._port, 80)
+            self.assertRegex(str(transport.failed(transport.nodes[0], Retry("refused"))), pattern)
 
     def test_state_equals_its_text(self):
         with self.client.register("a", "a", URL, drain=0) as registration:

@@ -17,7 +17,7 @@ from ._listener import Listener
 from ._lock import Lock
 from ._node import Node
 from ._registration import Registration, State
-from ._task import Task
+from ._task import Task, wait_for_end
 from ._transport import Transport, path
 from ._view import View
 
@@ -89,6 +89,24 @@ class Client:
         A killed process stays listed for `ttl`. Closing takes the instance from the lists, and then gives its
         callers the time `drain` to learn that. `weight` is its share of the calls, 1 to 65535.
         """
+        registration = self._prepare(service, id, endpoints, zone, weight, version, metadata, ttl, drain, on_state)
+        registration._start()
+        return registration
+
+    def _prepare(
+        self,
+        service: str,
+        id: str,
+        endpoints: Iterable[str | Endpoint],
+        zone: str,
+        weight: int,
+        version: str,
+        metadata: Mapping[str, str] | None,
+        ttl: float,
+        drain: float,
+        on_state: Callable[[State], object] | None,
+    ) -> Registration:
+        """Check the arguments of `register`, and return a registration that has not started."""
         _check_time("ttl", ttl, 1, 3600)
         _check_time("drain", drain, 0, 3600)
         if not (isinstance(weight, int) and 1 <= weight <= 65535):  # The registry would take 0 for the default.
@@ -103,9 +121,7 @@ class Client:
             "version": version,
             "metadata": dict(metadata or {}),
         }
-        registration = self._own(Registration(self._transport, instance, ttl, drain, Listener(on_state)))
-        registration._start()
-        return registration
+        return self._own(Registration(self._transport, instance, ttl, drain, Listener(on_state)))
 
     def view(self, service: str, *, on_change: Callable[[tuple[Instance, ...]], object] | None = None) -> View:
         """Follow a service. Returns at once; ``with`` and ``async with`` wait for the first list."""
@@ -181,8 +197,7 @@ class Client:
 
 
 def _end_together(tasks: Iterable[Task]) -> None:
-    for task in [task for task in tasks if task._abandon()]:
-        task.close()
+    wait_for_end([task for task in tasks if task._abandon()])
 
 
 def _check_time(name: str, value: float, lowest: float, highest: float) -> None:
@@ -197,14 +212,9 @@ def _after_fork() -> None:
     for client in _clients:
         client._transport.reset_lanes()
         for node in client._transport.nodes:
-            node.disconnect()
-        for task in client._tasks:
-            if isinstance(task, Registration):
-                task.state = State.CLOSED
-        views = [task for task in client._tasks if isinstance(task, View)]
-        client._mutex, client._tasks = threading.RLock(), WeakSet(views)
-        for view in views:
-            view._continue_in_child()
+            node.leave_to_parent()
+        client._mutex = threading.RLock()
+        client._tasks = WeakSet(task for task in client._tasks if task._continue_in_child())
 
 
 _clients: WeakSet[Client] = WeakSet()

@@ -27,7 +27,8 @@ class Reloading(Generic[T]):
         return self._loaded[1]
 
     def _version(self) -> object:
-        return [(s.st_ino, s.st_size, s.st_ctime_ns) for s in (file.stat() for file in self._files if file)]
+        stamps = [(s.st_ino, s.st_size, s.st_ctime_ns) for s in (file.stat() for file in self._files if file)]
+        return stamps, ssl.SSLContext  # gevent replaces the class. Sockets of the original one block all greenlets.
 
 
 def token_source(token: str | None, file: StrPath | None) -> Callable[[], str | None]:

@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 from __future__ import annotations
 
+import math
+import threading
 from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from threading import Event, RLock
+
+from ._flag import Flag
 
 
 class Lane:
@@ -12,13 +15,13 @@ class Lane:
 
     def __init__(self, width: int) -> None:
         self._width = width
-        self._queue: deque[Event] = deque()  # The first `width` have their turn.
-        self._mutex = RLock()
+        self._queue: deque[Flag] = deque()  # The first `width` have their turn.
+        self._mutex = threading.RLock()
 
     @contextmanager
-    def turn(self, timeout: float | None = None) -> Iterator[bool]:
+    def turn(self, timeout: float = math.inf) -> Iterator[bool]:
         """Yield whether the turn has come in time."""
-        mine = Event()
+        mine = Flag()
         try:
             with self._mutex:
                 self._queue.append(mine)

@@ -9,7 +9,9 @@ from time import monotonic
 from uuid import uuid4
 
 from ._errors import LockBusyError, LockLostError, MusterError
+from ._flag import Flag
 from ._listener import Listener
+from ._runtime import check_process, start_thread
 from ._task import ROUND, Task
 from ._transport import Answer, Json, Transport, log, path
 
@@ -23,7 +25,7 @@ class Lock(Task):
         self, transport: Transport, name: str, ttl: float, wait: float, listener: Listener[LockLostError]
     ) -> None:
         super().__init__(transport, f"lock {name}")
-        self._timeout = None
+        self._timeout = math.inf
         self._path = path("locks", name)
         self._ttl = ttl
         self._max_wait = wait
@@ -33,8 +35,9 @@ class Lock(Task):
         self._handle = ""
         self._used = False
         self._acquirer: threading.Thread | None = None
-        self._changed = threading.Condition()
+        self._use_mutex = threading.RLock()
         self._valid_until = -math.inf
+        self._over = Flag()  # A late renewal cannot undo this, so `held` needs no mutex.
 
     @property
     def token(self) -> int:
@@ -46,10 +49,12 @@ class Lock(Task):
     @property
     def remaining(self) -> float:
         """The time for which `held` stays true without a renewal. The work then has a third of the ttl to end."""
-        if self._pid != os.getpid() or self._stop.is_set():
+        if not self._handle or self._pid != os.getpid() or self._stop.is_set():
             return 0.0
-        with self._changed:
-            return max(0.0, self._valid_until - monotonic())
+        now = monotonic()
+        if (left := self._valid_until - now) <= 0:
+            self._over.set()
+        return 0.0 if self._over.is_set() else left
 
     @property
     def held(self) -> bool:
@@ -88,7 +93,7 @@ class Lock(Task):
             raise self._loss()
 
     def _use(self) -> None:
-        with self._changed:
+        with self._use_mutex:
             if self._acquirer is threading.current_thread() and self.held:  # with lock.acquire():
                 self._acquirer = None
             elif self._used or self._pid != os.getpid():
@@ -101,17 +106,21 @@ class Lock(Task):
         self._token, self._handle = int(grant.body["token"]), grant.body["handle"]
         if self._stop.is_set():
             return
-        threading.Thread(target=self._watch, name=f"muster clock of {self._name}", daemon=True).start()
+        start_thread(f"clock of {self._name}", self._watch)
         self._settle()
-        while not self._stop.wait(min(2.5, self._ttl / 6)) and self.held:
+        sent_at = grant.sent_at
+        # The validity counts from the sending, so the pause does, too.
+        while not self._stop.wait(sent_at + min(2.5, self._ttl / 6) - monotonic()) and self.held:
+            sent_at = monotonic()
             try:
-                self._move_end(self._validity(self._call("renew", {"handle": self._handle}, self.remaining)))
+                valid_until = self._validity(self._call("renew", {"handle": self._handle}, self.remaining))
+                if self.held:
+                    self._valid_until = valid_until
                 self._report(None)
-            except MusterError as error:
-                self._report(error)
-                if error.code == "NOT_FOUND":
-                    self._move_end(-math.inf)
-        self._stop.wait()  # Only the holder knows when its work has ended.
+            except Exception as thrown:
+                self._report(problem := self._problem_of(thrown))
+                if problem.code == "NOT_FOUND":
+                    self._over.set()
 
     def _acquire(self) -> Answer:
         end = monotonic() + self._max_wait
@@ -135,15 +144,17 @@ class Lock(Task):
 
     def _watch(self) -> None:
         """Report the loss in time, even while a renewal hangs."""
-        with self._changed:
-            while left := self.remaining:
-                self._changed.wait(left)
+        while left := self.remaining:
+            self._over.wait(left)
+        check_process(self._pid)
         if self._is_lost():
             log.warning("%s", loss := self._loss())
-            self._listener.publish(loss)
+            self._listener.call(loss)
 
     def _clean_up(self) -> None:
-        self._move_end(-math.inf)
+        self._over.set()
+        if not self._outcome:
+            self._stop.wait()  # Only the holder knows when its work has ended.
         try:
             # The contender also covers a grant whose answer has not arrived.
             body = {"contender": self._contender}
@@ -153,6 +164,7 @@ class Lock(Task):
                 raise
 
     def _call(self, verb: str, body: Json, timeout: float, wait: float = 0) -> Answer:
+        check_process(self._pid)
         target, patience = f"{self._path}/{verb}", min(1, self._ttl / 10)
         return self._transport.call(
             "POST", target, body, timeout=timeout, patience=patience, wait=wait, stop=self._stop, lane="locks"
@@ -161,18 +173,12 @@ class Lock(Task):
     def _validity(self, answer: Answer) -> float:
         return answer.sent_at + int(answer.body["validMillis"]) / 1000 - self._ttl / 3
 
-    def _move_end(self, valid_until: float) -> None:
-        with self._changed:
-            if self.held:
-                self._valid_until = valid_until
-            self._changed.notify()
-
     def _abandon(self) -> bool:
         """The work may still run, so a held lock is lost, and not released."""
         if not self._handle or self._stop.is_set():
             return super()._abandon()
         self.problem = MusterError("the client is closed", "CANCELLED")
-        self._move_end(-math.inf)
+        self._over.set()
         return False
 
     def _is_lost(self) -> bool:

@@ -5,12 +5,15 @@ import math
 import random
 import socket
 import ssl
-from collections import deque
+from collections import defaultdict, deque
 from contextlib import suppress
-from http.client import HTTPConnection
 from time import monotonic
 from typing import Callable
 from urllib.parse import urlsplit
+from weakref import WeakSet
+
+from ._connection import Connection
+from ._runtime import same_process, scheduler
 
 MAX_IDLE_CONNECTIONS = 32
 MAX_IDLE_TIME = 30.0
@@ -26,27 +29,33 @@ class Node:
         self.url = url
         self.prefix = parts.path.rstrip("/")
         self.failed_at = -math.inf
+        self.has_port = parts.port is not None
+        self.has_answered = False  # Then the address is right, whatever fails later.
         self._tls = tls if parts.scheme == "https" else None
         self._host = parts.hostname.encode("idna").decode()
         self._port = parts.port or (443 if self._tls else 80)
-        self._idle: deque[tuple[HTTPConnection, float]] = deque()
+        self._idle: defaultdict[object, deque[tuple[Connection, float]]] = defaultdict(deque)  # By scheduler.
+        self._connections: WeakSet[Connection] = WeakSet()
 
-    def connect(self, timeout: float) -> HTTPConnection:
+    def connect(self, timeout: float) -> Connection:
         with suppress(IndexError):
             while True:
-                connection, since = self._idle.pop()
-                if monotonic() - since < MAX_IDLE_TIME:
+                connection, since = self._idle[scheduler()].pop()
+                if monotonic() - since < MAX_IDLE_TIME and connection.owns_descriptor():
                     return connection
                 connection.close()
-        sock = self._dial(timeout)
-        sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        connection = HTTPConnection(self._host, self._port)
-        connection.sock = self._tls().wrap_socket(sock, server_hostname=self._host) if self._tls else sock
+        with same_process():
+            sock = self._dial(timeout)
+            sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if self._tls:
+                sock = self._tls().wrap_socket(sock, server_hostname=self._host)
+        self._connections.add(connection := Connection(self._host, self._port, sock))
         return connection
 
-    def keep(self, connection: HTTPConnection) -> None:
-        if connection.sock and len(self._idle) < MAX_IDLE_CONNECTIONS:
-            self._idle.append((connection, monotonic()))
+    def keep(self, connection: Connection) -> None:
+        idle = self._idle[scheduler()]
+        if connection.sock and len(idle) < MAX_IDLE_CONNECTIONS:
+            idle.append((connection, monotonic()))
         else:
             connection.close()
 
@@ -55,9 +64,16 @@ class Node:
         self.disconnect()
 
     def disconnect(self) -> None:
-        with suppress(IndexError):
-            while True:
-                self._idle.pop()[0].close()
+        for idle in list(self._idle.values()):
+            with suppress(IndexError):
+                while True:
+                    idle.pop()[0].close()
+
+    def leave_to_parent(self) -> None:
+        """Close all connections at once after a fork. Later, their descriptors may belong to the application."""
+        for connection in list(self._connections):
+            connection.leave_to_parent()
+        self._idle.clear()
 
     def _dial(self, timeout: float) -> socket.socket:
         # A name can stand for all nodes. In a fixed order, one that hangs would get every connection.

@@ -2,13 +2,16 @@
 from __future__ import annotations
 
 import json
+import logging
 import random
 from enum import Enum
-from time import monotonic, sleep
+from time import monotonic
 from uuid import uuid4
 
 from ._errors import MusterError, UnknownOutcomeError
+from ._flag import Flag
 from ._listener import Listener
+from ._runtime import check_process
 from ._task import ROUND, Task
 from ._transport import Json, Transport, backoff, log, path
 
@@ -43,6 +46,7 @@ class Registration(Task):
         self._instance = json.loads(json.dumps(instance))  # A value that cannot be sent fails in the caller.
         self._ttl = ttl
         self._drain = drain
+        self._closing_time += drain
         self._listener = listener
         self._cleaning = False
         self._epoch = ""  # Lease and incarnation have a meaning only in this epoch.
@@ -54,18 +58,33 @@ class Registration(Task):
         """Wait for the first acceptance. If the timeout of the client raises an error, the attempts go on."""
         self._wait()
 
+    def _start(self) -> None:
+        self._listener.start()
+        try:
+            super()._start()
+        except RuntimeError:  # There is no room for a further thread.
+            self._listener.close()
+            raise
+
+    def _continue_in_child(self) -> bool:
+        self.state = State.CLOSED
+        self._settle(MusterError(f"the {self._name} has stayed with the parent process", "CANCELLED"))
+        return False
+
     def _run(self) -> None:
         pause, failures = 0.0, 0
         while not self._stop.wait(pause):
+            sent_at = monotonic()
             try:
                 if not self._is_listed(self._renew()):
                     self._set_state(State.REGISTERING)
                     self._register()
-            except MusterError as error:
+            except Exception as thrown:
+                error = self._problem_of(thrown)
                 if self._stop.is_set():
                     return
                 self._report(error)
-                if error.code == "FENCED" or (error.code in PERMANENT and not self._ready.done()):
+                if error.code == "FENCED" or (error.code in PERMANENT and not self._ready.is_set()):
                     self._set_state(State.FENCED if error.code == "FENCED" else State.REFUSED)
                     raise
                 self._set_state(State.REGISTERING)
@@ -76,7 +95,7 @@ class Registration(Task):
                 self._report(None)
                 self._set_state(State.REGISTERED)
                 self._settle()
-                pause, failures = random.uniform(0.25, 0.33) * self._ttl, 0
+                pause, failures = sent_at + random.uniform(0.25, 0.33) * self._ttl - monotonic(), 0
 
     def _renew(self) -> Json | None:
         """Return None if there is no lease any more."""
@@ -123,15 +142,19 @@ class Registration(Task):
         finally:
             if self.state in (State.REGISTERING, State.REGISTERED):
                 self._set_state(State.CLOSED)
+            self._listener.close()
 
     def _give_notice(self) -> None:
+        sent_at = monotonic()
         self._call("PATCH", self._path, {"status": "draining", "incarnation": self._incarnation})
         end = monotonic() + self._drain
-        while (left := end - monotonic()) > 0:
-            sleep(min(left, self._ttl / 3))
+        while monotonic() < end:
+            Flag().wait(min(end, sent_at + self._ttl / 3) - monotonic())
+            sent_at = monotonic()
             self._renew()
 
     def _call(self, method: str, target: str, body: Json | None = None, key: str | None = None) -> Json:
+        check_process(self._pid)
         patience = min(1, self._ttl / 10)
         stop = None if self._cleaning else self._stop
         lane = "leases" if self._lease else "calls"  # A lease that runs does not wait behind new ones.
@@ -141,9 +164,13 @@ class Registration(Task):
 
     def _set_state(self, state: State) -> None:
         if state is not self.state:
-            log.info("the %s is now %s", self._name, state.value)
             self.state = state
             self._listener.publish(state)
+            message = logging.INFO, "the %s is now %s", self._name, state.value
+            if self._stop.is_set():
+                self._last_messages.append(message)
+            else:
+                log.log(*message)
 
     def _timeout_error(self) -> MusterError:
         error = super()._timeout_error()

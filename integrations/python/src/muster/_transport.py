@@ -3,20 +3,22 @@ from __future__ import annotations
 
 import json
 import logging
+import math
 import random
 import re
 import sys
 from collections.abc import Generator, Sequence
 from contextlib import ExitStack, closing, suppress
 from http.client import HTTPConnection, HTTPException, HTTPResponse
-from threading import Event
 from time import monotonic
 from typing import Any, Callable, NamedTuple
 from urllib.parse import quote, urlencode
 
 from ._errors import MusterError, UnavailableError, UnknownOutcomeError
+from ._flag import Flag
 from ._lane import Lane
 from ._node import Node
+from ._runtime import same_process
 
 log = logging.getLogger("muster")
 Json = dict[str, Any]
@@ -82,7 +84,7 @@ class Transport:
         timeout: float | None = None,
         patience: float = 1,
         wait: float = 0,
-        stop: Event | None = None,
+        stop: Flag | None = None,
         lane: str = "calls",
     ) -> Answer:
         """Ask one node after the other. A write that must not be executed twice needs a `key`.
@@ -90,14 +92,14 @@ class Transport:
         A node may be silent for `patience`, after the `wait` that the request asks of it.
         """
         deadline = monotonic() + (self.timeout if timeout is None else timeout)
-        stop = stop or Event()
+        stop = stop or Flag()
         headers = {"Idempotency-Key": key} if key else {}
         error: MusterError = UnavailableError("the time was over before a node was asked; earlier calls may be waiting")
         uncertain, failures, limit = False, 0, patience
         while (left := deadline - monotonic()) > 0 and not stop.is_set():
             queued_at = monotonic()
             # An attempt that begins at the last moment would only cost a connection.
-            with self.lanes[lane].turn(None if lane == "leases" else left - min(limit, left / 2)) as admitted:
+            with self.lanes[lane].turn(math.inf if lane == "leases" else left - min(limit, left / 2)) as admitted:
                 if lane == "leases":  # Waiting is free while nodes answer, so that closing removes every instance.
                     deadline += max(0, self._answered_at - queued_at)
                 node, now = self.choose(), monotonic()
@@ -127,11 +129,12 @@ class Transport:
         """Yield the fields of each server-sent event. A comment is the field with the empty name."""
         headers = {"Accept": "text/event-stream", "Last-Event-ID": last_id}
         try:
-            with closing(node.connect(patience)) as connection:
+            with same_process(), closing(node.connect(patience)) as connection:
                 sock = connection.sock
                 with self._send(connection, "GET", node.prefix + target, None, headers, patience) as response:
                     if response.status != 200:
                         raise _refusal(response, _read_json(response))
+                    node.has_answered = True
                     on_open()
                     sock.settimeout(silence)
                     event: dict[str, str] = {}
@@ -143,11 +146,13 @@ class Transport:
                             yield event
                             event = {}
         except (OSError, HTTPException) as error:
-            raise Retry(_describe(error)) from error
+            raise Retry(_describe(error, node)) from error
 
     def failed(self, node: Node, retry: Retry) -> MusterError:
         """Take note of a failed attempt. Return the error for a caller that gives up."""
         self.last_failure = failure = f"{node.url}: {retry}"
+        if not (node.has_port or node.has_answered):
+            self.last_failure = failure = f"{failure} (the endpoint has no port; that of a node is 7442 by default)"
         log.debug("%s", failure)
         if retry.after:
             return MusterError(failure, "LIMIT")
@@ -167,16 +172,17 @@ class Transport:
         self, node: Node, method: str, target: str, body: Json | None, headers: dict[str, str], timeout: float
     ) -> Json:
         connection = None
-        with ExitStack() as on_failure:
+        with same_process(), ExitStack() as on_failure:
             try:
                 connection = on_failure.enter_context(closing(node.connect(timeout)))
                 with self._send(connection, method, node.prefix + target, body, headers, timeout) as response:
                     answer = _read_json(response)
             except (OSError, HTTPException) as error:
-                raise Retry(_describe(error), uncertain=connection is not None) from error
+                raise Retry(_describe(error, node), uncertain=connection is not None) from error
             if response.status != 401:  # A new connection may have a renewed certificate.
                 on_failure.pop_all()
                 node.keep(connection)
+        node.has_answered |= "epochId" in answer
         if response.status != 200 or "epochId" not in answer:
             raise _refusal(response, answer)
         self.check_epoch(answer)
@@ -220,8 +226,10 @@ def _lacks_permission(body: Json) -> bool:
     return "ask an operator" in body["message"]
 
 
-def _describe(error: Exception) -> str:
+def _describe(error: Exception, node: Node) -> str:
     if isinstance(error, (HTTPException, ConnectionResetError)):
+        if node.has_answered:
+            return type(error).__name__
         return f"{type(error).__name__} (expected: the HTTP port of a node, 7442 by default, with TLS if it needs that)"
     if re.search("alert.*(certificate|unknown ca)", str(error)):
         return f"{error} (expected: the options cert and key, with a certificate that the node trusts)"

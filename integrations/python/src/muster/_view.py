@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 from __future__ import annotations
 
+import _thread
 import json
 import math
 import random
 import re
-from contextlib import ExitStack, closing
+import socket
+from contextlib import ExitStack, closing, suppress
 from time import monotonic
 from typing import Callable
 
@@ -13,10 +15,13 @@ from ._errors import MusterError
 from ._instance import Instance, read_instance
 from ._listener import Listener
 from ._node import Node
+from ._runtime import ForkedError
 from ._task import Task
 from ._transport import Json, Retry, Transport, backoff, path
 
 MAX_SILENCE = 3.0  # A node confirms the list every 2 s.
+RESUME_TIME = 1.0  # How long the first use after a fork waits for a current list.
+CHILD_DELAY = 1.0  # A child that becomes a daemon closes all descriptors first, and would close a socket of a view.
 
 
 class View(Task):
@@ -32,14 +37,18 @@ class View(Task):
         self._confirmed_at = -math.inf
         self._last_id = ""
         self._failures = 0
+        self._dormant: list[bool] = []  # Has an entry from a fork to the first use. Only one thread can pop it.
+        self._resuming_until = -math.inf
 
     @property
     def age(self) -> float:
         """The time since the list was last known to be current. Infinite if it never was."""
+        self._resume_for_use()
         return monotonic() - self._confirmed_at
 
     def instances(self) -> tuple[Instance, ...]:
         """Return the instances, ordered by id. Waits only for the first list, so empty means that none serves."""
+        self._resume_for_use()
         while self._instances is None:
             self._wait()
         return self._instances
@@ -54,6 +63,21 @@ class View(Task):
     def close(self) -> None:
         """End the updates. The last list stays readable."""
         self._cancel()
+
+    def _start(self) -> None:
+        if self._dormant:  # A block has begun in a child.
+            self._resume()
+            return
+        self._listener.start()
+        try:
+            super()._start()
+        except RuntimeError:  # There is no room for a further thread.
+            self._listener.close()
+            raise
+
+    def _abandon(self) -> bool:
+        self._cancel()
+        return False
 
     def _run(self) -> None:
         pause = 0.0
@@ -70,8 +94,8 @@ class View(Task):
                 pause, problem = retry.after, self._transport.failed(node, retry)
                 if self._failures >= len(self._transport.nodes):
                     self._report(problem)
-            except MusterError as refusal:
-                self._report(refusal)
+            except Exception as thrown:
+                self._report(refusal := self._problem_of(thrown))
                 if refusal.code == "INVALID":
                     raise
                 if refusal.code == "PERMISSION_DENIED" and self._failures:
@@ -90,18 +114,21 @@ class View(Task):
 
     def _follow(self, node: Node, on_open: Callable[[], None]) -> None:
         patience = min(MAX_SILENCE, 1 + self._failures // len(self._transport.nodes))
-        previous = None
+        previous, sockets = None, socket.socket
         with closing(self._transport.stream(node, self._path, self._last_id, patience, MAX_SILENCE, on_open)) as events:
             for event in events:
                 now = monotonic()
                 # After a pause of this process, what has waited in the socket is older than it says.
                 if self._stop.is_set() or (previous and now - previous > MAX_SILENCE):
                     return
+                if socket.socket is not sockets:  # gevent has come. This socket would block its greenlets.
+                    return
                 try:
                     self._receive(event, now)
                 except (ValueError, LookupError, TypeError, AttributeError, ArithmeticError, RecursionError) as error:
                     raise Retry(f"it has sent an event that is not readable: {type(error).__name__}") from error
-                if self.age <= MAX_SILENCE:
+                if now - self._confirmed_at <= MAX_SILENCE:
+                    self._settle()
                     self._failures = 0
                     self._report(None)
                 elif previous:
@@ -145,10 +172,44 @@ class View(Task):
         self._confirmed_at = max(self._confirmed_at, now - age_millis / 1000)
 
     def _clean_up(self) -> None:
-        """A view leaves nothing in the registry."""
+        self._listener.close()
 
-    def _continue_in_child(self) -> None:
-        if not self._stop.is_set():
+    def _continue_in_child(self) -> bool:
+        if self._stop.is_set():
+            return False
+        self._reset()
+        self._dormant = [True]
+        if self._listener.callback:
+            try:
+                _thread.start_new_thread(self._resume_unasked, ())  # Thread.start would run greenlets inside the fork.
+            except RuntimeError as error:
+                self._report(self._problem_of(error))
+        return True
+
+    def _resume_unasked(self) -> None:
+        with suppress(ForkedError):
+            while self._dormant and not self._stop.wait(CHILD_DELAY):
+                self._resume()
+            if self._started:  # If gevent has come since the fork, the view may be a greenlet of this thread.
+                self._done.wait()
+
+    def _resume_for_use(self) -> None:
+        """The list has stood still since the fork, which may be long ago."""
+        if self._dormant and not self._stop.is_set():
+            self._resume()
+        if not self._ready.is_set() and self._resuming_until > monotonic():
+            self._ready.wait(self._resuming_until - monotonic())
+
+    def _resume(self) -> None:
+        self._resuming_until = monotonic() + RESUME_TIME
+        try:
+            self._dormant.pop()
+        except IndexError:
+            return
+        try:
             self._listener = Listener(self._listener.callback)
-            self._reset()
             self._start()
+        except RuntimeError as error:
+            self._resuming_until = -math.inf
+            self._dormant.append(True)
+            self._report(self._problem_of(error))

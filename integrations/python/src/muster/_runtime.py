@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What forks and gevent change.
+
+gevent replaces names in `threading`, `socket`, `ssl` and `time`, also after this package was imported. So the package
+looks them up in their modules at each use. Threads are greenlets then, and unlike threads these survive a fork.
+"""
+
+from __future__ import annotations
+
+import _thread
+import importlib
+import os
+import sys
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import Any, Callable
+
+
+class ForkedError(RuntimeError):
+    """Ends a greenlet that would continue the work of the parent in a child."""
+
+
+def check_process(pid: int) -> None:
+    if os.getpid() != pid:
+        raise ForkedError("the process has forked during this call, which goes on only in the parent")
+
+
+@contextmanager
+def same_process() -> Iterator[None]:
+    """Put around each wait, because another greenlet may fork during it."""
+    pid = os.getpid()
+    try:
+        yield
+    finally:
+        check_process(pid)
+
+
+def scheduler() -> Any:
+    """Return the hub of gevent for this thread, or None without gevent. A socket works only with its first hub."""
+    patched = getattr(sys.modules.get("gevent.monkey"), "is_module_patched", None)
+    return sys.modules["gevent"].get_hub() if patched and (patched("socket") or patched("threading")) else None
+
+
+def new_bell() -> tuple[Callable[[], object], Callable[[float], object]]:
+    """Return a function that any thread or signal handler may call, and one that waits for that with a timeout."""
+    if (hub := scheduler()) is not None:  # A patched lock can miss its release by another thread.
+        event = importlib.import_module("gevent.event").Event()
+        return lambda: hub.loop.run_callback_threadsafe(event.set), event.wait
+    lock = threading.Lock()
+    lock.acquire()
+    return lock.release, lambda timeout: lock.acquire(timeout=timeout)
+
+
+def can_wait() -> bool:
+    """Under gevent a signal handler may run in the hub, and nothing else runs until it returns."""
+    hub = scheduler()
+    return hub is None or hub is not sys.modules["gevent"].getcurrent()
+
+
+def start_thread(name: str, work: Callable[[], object]) -> None:
+    """Start a daemon thread. Raises `RuntimeError` if there is no room for one."""
+    pid = os.getpid()
+
+    def run() -> None:
+        ident = threading.get_ident()
+        with suppress(ForkedError):
+            check_process(pid)
+            work()
+        # After a fork or a patch, `threading` does not find this thread any more, and would fail at its end.
+        while scheduler() is not None and (os.getpid(), threading.get_ident()) != (pid, ident):
+            time.sleep(3600)
+
+    threading.Thread(target=run, name=f"muster {name}", daemon=True).start()
+
+
+def start_native_thread(function: Callable[[], object]) -> None:
+    """Start a thread of the operating system, which runs even if the calling thread never yields to greenlets."""
+    monkey = sys.modules.get("gevent.monkey")
+    (monkey.get_original("_thread", "start_new_thread") if monkey else _thread.start_new_thread)(function, ())
