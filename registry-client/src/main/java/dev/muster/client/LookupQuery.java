@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param minRevision the minimum revision of the result, for example that of an earlier write; 0 for any
  * @param moment the moment in the past to read; empty for the current state
  * @param timeout how long to wait for the answer; empty for the request timeout of the client
+ * @param selector the conditions for the metadata of the instances; empty for none
  */
 public record LookupQuery(
         String namespace,
@@ -25,7 +26,8 @@ public record LookupQuery(
         Consistency consistency,
         long minRevision,
         Optional<Moment> moment,
-        Optional<Duration> timeout) {
+        Optional<Duration> timeout,
+        String selector) {
     /** Checks for nulls. */
     public LookupQuery {
         Objects.requireNonNull(namespace, "namespace");
@@ -34,6 +36,20 @@ public record LookupQuery(
         Objects.requireNonNull(consistency, "consistency");
         Objects.requireNonNull(moment, "moment");
         Objects.requireNonNull(timeout, "timeout");
+        Objects.requireNonNull(selector, "selector");
+    }
+
+    /** Creates a query without a selector. */
+    public LookupQuery(
+            String namespace,
+            String service,
+            String id,
+            boolean notServing,
+            Consistency consistency,
+            long minRevision,
+            Optional<Moment> moment,
+            Optional<Duration> timeout) {
+        this(namespace, service, id, notServing, consistency, minRevision, moment, timeout, "");
     }
 
     /** Creates a query without a timeout of its own. */
@@ -55,27 +71,44 @@ public record LookupQuery(
 
     /** Returns a copy for another namespace. */
     public LookupQuery namespace(String newNamespace) {
-        return new LookupQuery(newNamespace, service, id, notServing, consistency, minRevision, moment, timeout);
+        return new LookupQuery(
+                newNamespace, service, id, notServing, consistency, minRevision, moment, timeout, selector);
     }
 
     /** Returns a copy that selects only the instance with this id. */
     public LookupQuery id(String newId) {
-        return new LookupQuery(namespace, service, newId, notServing, consistency, minRevision, moment, timeout);
+        return new LookupQuery(
+                namespace, service, newId, notServing, consistency, minRevision, moment, timeout, selector);
+    }
+
+    /**
+     * Returns a copy that selects only instances whose metadata meets all conditions, such as {@code env=prod,!canary}. A condition is
+     * {@code KEY=VALUE}, {@code KEY!=VALUE} (also if the key is missing), {@code KEY} (present) or {@code !KEY} (missing). Inside a key
+     * or value, a backslash precedes each comma, equals sign, exclamation mark, space and backslash.
+     *
+     * <p>The lookup fails with {@link MusterException.Reason#INVALID} if the selector is invalid, or if the query has an id. Nodes before
+     * release 0.5.0 return all instances, and the client selects; {@link LookupResult#held} is then an upper bound.
+     */
+    public LookupQuery selector(String newSelector) {
+        return new LookupQuery(
+                namespace, service, id, notServing, consistency, minRevision, moment, timeout, newSelector);
     }
 
     /** Returns a copy that also selects instances that do not serve. */
     public LookupQuery withNotServing() {
-        return new LookupQuery(namespace, service, id, true, consistency, minRevision, moment, timeout);
+        return new LookupQuery(namespace, service, id, true, consistency, minRevision, moment, timeout, selector);
     }
 
     /** Returns a copy with another consistency. */
     public LookupQuery consistency(Consistency newConsistency) {
-        return new LookupQuery(namespace, service, id, notServing, newConsistency, minRevision, moment, timeout);
+        return new LookupQuery(
+                namespace, service, id, notServing, newConsistency, minRevision, moment, timeout, selector);
     }
 
     /** Returns a copy that waits for at least this revision. */
     public LookupQuery minRevision(long newMinRevision) {
-        return new LookupQuery(namespace, service, id, notServing, consistency, newMinRevision, moment, timeout);
+        return new LookupQuery(
+                namespace, service, id, notServing, consistency, newMinRevision, moment, timeout, selector);
     }
 
     /**
@@ -85,7 +118,15 @@ public record LookupQuery(
     public LookupQuery at(Moment newMoment) {
         Objects.requireNonNull(newMoment, "moment");
         return new LookupQuery(
-                namespace, service, id, notServing, consistency, minRevision, Optional.of(newMoment), timeout);
+                namespace,
+                service,
+                id,
+                notServing,
+                consistency,
+                minRevision,
+                Optional.of(newMoment),
+                timeout,
+                selector);
     }
 
     /**
@@ -95,6 +136,14 @@ public record LookupQuery(
     public LookupQuery timeout(Duration newTimeout) {
         Objects.requireNonNull(newTimeout, "timeout");
         return new LookupQuery(
-                namespace, service, id, notServing, consistency, minRevision, moment, Optional.of(newTimeout));
+                namespace,
+                service,
+                id,
+                notServing,
+                consistency,
+                minRevision,
+                moment,
+                Optional.of(newTimeout),
+                selector);
     }
 }

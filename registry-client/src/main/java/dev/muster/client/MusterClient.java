@@ -192,6 +192,19 @@ public interface MusterClient extends AutoCloseable {
     Stream<ServiceSummary> services(String namespace, Consistency consistency, Moment moment);
 
     /**
+     * Returns the services that match a query, as {@link #services(String, Consistency)} and {@link #services(String, Consistency, Moment)}
+     * do.
+     */
+    default Stream<ServiceSummary> services(ServiceQuery query) {
+        if (!query.selector().isEmpty()) {
+            throw new UnsupportedOperationException("this implementation of MusterClient has no selectors");
+        }
+        return query.moment()
+                .map(moment -> services(query.namespace(), query.consistency(), moment))
+                .orElseGet(() -> services(query.namespace(), query.consistency()));
+    }
+
+    /**
      * Executes one change in this client's session: exactly once, in the order of the calls.
      *
      * <p>An instance that this method registers lives as long as the session. The client does not register it again

@@ -6,6 +6,7 @@ import dev.muster.cli.context.MomentArgument;
 import dev.muster.cli.context.SinceArgument;
 import dev.muster.cli.output.Console;
 import dev.muster.host.StopSignal;
+import dev.muster.selector.MetadataSelector;
 import dev.muster.support.fuzz.Fuzz;
 import dev.muster.support.fuzz.FuzzTarget;
 import dev.muster.support.fuzz.Parser;
@@ -42,6 +43,9 @@ final class ArgumentsFuzzTest implements FuzzTarget {
                         .refusingWith(IllegalArgumentException.class)
                         .samples("1h30m", "2026-11-22T03:00:00.5+0100", "+12026-11-22T03:00Z")
                         .findings("+999999999-11-22T03:00Z"),
+                Parser.ofText("selector", text -> !MetadataSelector.parse(text).selectsAll())
+                        .refusingWith(MetadataSelector.InvalidException.class)
+                        .samples("env=prod,tier!=web,canary,!old", "a\\,b=c\\ d"),
                 Parser.ofText("moment", text -> MomentArgument.parse(text).toMoment() != null)
                         .refusingWith(IllegalArgumentException.class)
                         .samples("4711", "10d", "2026-11-22T03:00:00Z"));

@@ -23,7 +23,7 @@ final class DecodedListCache {
     /** Longer lists are not cached. */
     static final int MAX_LIST_SIZE = 1_024;
 
-    private record Query(String namespace, String service, boolean all) {}
+    private record Query(String namespace, String service, boolean all, String selector) {}
 
     /** A decoded list and the bytes from which it was decoded. */
     private record Entry(List<ByteString> encoded, List<ServiceInstance> instances) {
@@ -43,7 +43,7 @@ final class DecodedListCache {
         if (!request.getId().isEmpty()) {
             return decode(encoded, Entry.EMPTY);
         }
-        Query query = new Query(request.getNamespace(), request.getService(), request.getAll());
+        Query query = new Query(request.getNamespace(), request.getService(), request.getAll(), request.getSelector());
         Entry cached = entries.getOrDefault(query, Entry.EMPTY);
         List<ServiceInstance> instances = decode(encoded, cached);
         if (instances != cached.instances()) {

@@ -24,6 +24,7 @@ import dev.muster.client.MusterException;
 import dev.muster.client.MusterLock;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceQuery;
 import dev.muster.client.ServiceSummary;
 import dev.muster.client.ServiceView;
 import dev.muster.client.WriteResult;
@@ -431,19 +432,20 @@ public final class GrpcClient implements MusterClient {
 
     @Override
     public Stream<ServiceSummary> services(String namespace, Consistency consistency) {
-        Objects.requireNonNull(namespace, "namespace");
-        Objects.requireNonNull(consistency, "consistency");
-        checkOpen();
-        return reads.services(namespace, consistency);
+        return services(ServiceQuery.all().namespace(namespace).consistency(consistency));
     }
 
     @Override
     public Stream<ServiceSummary> services(String namespace, Consistency consistency, Moment moment) {
-        Objects.requireNonNull(namespace, "namespace");
-        Objects.requireNonNull(consistency, "consistency");
-        Objects.requireNonNull(moment, "moment");
+        return services(
+                ServiceQuery.all().namespace(namespace).consistency(consistency).at(moment));
+    }
+
+    @Override
+    public Stream<ServiceSummary> services(ServiceQuery query) {
+        Objects.requireNonNull(query, "query");
         checkOpen();
-        return reads.services(namespace, consistency, moment);
+        return reads.services(query);
     }
 
     @Override

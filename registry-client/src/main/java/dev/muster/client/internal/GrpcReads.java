@@ -8,6 +8,7 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.Moment;
 import dev.muster.client.MusterException;
+import dev.muster.client.ServiceQuery;
 import dev.muster.client.ServiceSummary;
 import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.event.EventMapper;
@@ -18,6 +19,7 @@ import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.session.PendingRead;
 import dev.muster.encoded.v1.EncodedLookupResponse;
 import dev.muster.v1.ListServicesRequest;
+import dev.muster.v1.ListServicesRequestOrBuilder;
 import dev.muster.v1.ListServicesResponse;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.RegistryGrpc;
@@ -47,6 +49,45 @@ final class GrpcReads {
 
     /** Looks up instances. {@code atLeader} executes linearizable lookups of the current state. */
     CompletableFuture<LookupResult> lookup(LookupQuery query, Consumer<PendingRead> atLeader) {
+        if (!query.selector().isEmpty()) {
+            return lookupSelected(query, atLeader);
+        }
+        PendingRead read = start(query, atLeader);
+        return Futures.forCaller(read.answer(), response -> result(read.request(), response));
+    }
+
+    private CompletableFuture<LookupResult> lookupSelected(LookupQuery query, Consumer<PendingRead> atLeader) {
+        SelectorFallback fallback;
+        try {
+            fallback = SelectorFallback.of(query);
+        } catch (MusterException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        long deadline = loop.nanoTime()
+                + query.timeout()
+                        .filter(timeout -> timeout.compareTo(options.requestTimeout()) < 0)
+                        .orElse(options.requestTimeout())
+                        .toNanos();
+        PendingRead read = start(query, atLeader);
+        // Without a confirmation, the client needs the omitted instances to count the selected ones among them.
+        LookupRequest all =
+                read.request().toBuilder().clearSelector().setAll(true).build();
+        CompletableFuture<EncodedLookupResponse> complete = read.answer()
+                .thenCompose(first -> first.hasSelector() || first.getNotServing() == 0
+                        ? CompletableFuture.completedFuture(first)
+                        : calls.read(LOOKUP, all, deadline));
+        return Futures.forCaller(
+                complete,
+                response -> response.hasSelector()
+                        ? result(read.request(), response)
+                        : fallback.select(result(all, response), query.notServing()));
+    }
+
+    private LookupResult result(LookupRequest request, EncodedLookupResponse response) {
+        return MessageMapper.lookupResult(response, listCache.instances(request, response.getInstancesList()));
+    }
+
+    private PendingRead start(LookupQuery query, Consumer<PendingRead> atLeader) {
         long deadline = loop.nanoTime() + options.requestTimeout().toNanos();
         PendingRead read = new PendingRead(MessageMapper.lookup(query, options.namespace()), deadline);
         query.timeout().ifPresent(timeout -> endAfter(timeout, query.service(), read));
@@ -56,10 +97,7 @@ final class GrpcReads {
         } else {
             lookupAtAnyNode(read);
         }
-        return Futures.forCaller(
-                read.answer(),
-                response -> MessageMapper.lookupResult(
-                        response, listCache.instances(read.request(), response.getInstancesList())));
+        return read;
     }
 
     private void endAfter(Duration timeout, String service, PendingRead read) {
@@ -91,30 +129,37 @@ final class GrpcReads {
     }
 
     Explanations explain(LookupQuery query) {
+        if (!query.selector().isEmpty()) {
+            throw SelectorFallback.refused("none; only lookups and lists have a selector");
+        }
         return EventMapper.explanations(blocking.awaitRead(
                 calls.read(RegistryGrpc.getExplainMethod(), MessageMapper.lookup(query, options.namespace()))));
     }
 
-    Stream<ServiceSummary> services(String namespace, Consistency consistency) {
-        return PagedServices.stream(
-                token -> page(MessageMapper.listServices(namespace, consistency, PagedServices.PAGE_SIZE, token)));
-    }
-
-    /** Returns the services of a past moment. All pages are from the same revision. */
-    Stream<ServiceSummary> services(String namespace, Consistency consistency, Moment moment) {
-        ListServicesRequest.Builder next =
-                MessageMapper.listServices(namespace, consistency, PagedServices.PAGE_SIZE, "").toBuilder()
-                        .setAt(MessageMapper.moment(moment));
+    /** Returns the services of a query. All pages of a past moment are from the same revision. */
+    Stream<ServiceSummary> services(ServiceQuery query) {
+        SelectorFallback fallback = new SelectorFallback(query.selector());
+        ListServicesRequest.Builder next = MessageMapper.listServices(query).setPageSize(PagedServices.PAGE_SIZE);
         return PagedServices.stream(token -> {
-            ListServicesResponse page = page(next.setPageToken(token).build());
-            if (!page.getNextPageToken().isEmpty()) {
+            ListServicesResponse page = blocking.awaitRead(calls.read(
+                    RegistryGrpc.getListServicesMethod(),
+                    next.setPageToken(token).build()));
+            if (next.hasAt() && !page.getNextPageToken().isEmpty()) {
                 next.setAt(MessageMapper.moment(Moment.of(page.getHeader().getRevision())));
             }
-            return page;
+            return query.selector().isEmpty() || page.hasSelector()
+                    ? page
+                    : fallback.select(page, service -> allInstances(service, next));
         });
     }
 
-    private ListServicesResponse page(ListServicesRequest request) {
-        return blocking.awaitRead(calls.read(RegistryGrpc.getListServicesMethod(), request));
+    private LookupResult allInstances(dev.muster.v1.ServiceSummary service, ListServicesRequestOrBuilder list) {
+        LookupRequest.Builder lookup = LookupRequest.newBuilder()
+                .setNamespace(service.getNamespace())
+                .setService(service.getService())
+                .setAll(true)
+                .setRead(list.getRead());
+        LookupRequest request = (list.hasAt() ? lookup.setAt(list.getAt()) : lookup).build();
+        return result(request, blocking.awaitRead(calls.read(LOOKUP, request)));
     }
 }

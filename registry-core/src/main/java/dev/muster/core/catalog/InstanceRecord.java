@@ -127,6 +127,11 @@ public final class InstanceRecord {
         return common == other.common;
     }
 
+    /** Whether both are known to have the same metadata, because they share its bytes. False says nothing. */
+    public boolean sharesMetadataWith(InstanceRecord other) {
+        return commonFrom != 0 && other.commonFrom != 0 && sharesWith(other);
+    }
+
     /** Whether version and metadata contain these bytes anywhere. Saves parsing the instances that lack an entry. */
     public boolean mentions(byte[] text) {
         for (int from = 0; from + text.length <= common.length; from++) {

@@ -2,6 +2,7 @@
 package dev.muster.server.http;
 
 import dev.muster.config.Values;
+import dev.muster.core.Rejection;
 import dev.muster.v1.Header;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.LookupResponse;
@@ -41,6 +42,12 @@ final class ServiceRoute implements Router.Handler {
         Optional<Duration> wait = parameters.take("wait", Values.duration(Duration.ZERO, MAX_WAIT));
         LookupRequest request = parameters.toRequest(LookupRequest.getDefaultInstance());
         if (ServerSentEvents.requestedBy(exchange)) {
+            if (!request.getSelector().isEmpty()) {
+                throw Rejection.invalid(
+                        "selector",
+                        request.getSelector(),
+                        "none for a stream, which has all instances; use long polling");
+            }
             ServerSentEvents.start(
                     calls,
                     WatchGrpc.getOpenMethod(),

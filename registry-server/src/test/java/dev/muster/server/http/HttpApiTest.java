@@ -177,6 +177,32 @@ final class HttpApiTest {
         assertError(send("POST", acknowledge, "{}"), 400, "INVALID");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/services/selected", "/v1/instances", "/v1/services"})
+    void selectorIsAppliedAndConfirmed(String path) {
+        send("PUT", "/v1/services/selected/a", ENDPOINT + ",\"metadata\":{\"team\":\"red\"}}");
+        send("PUT", "/v1/services/selected/b", ENDPOINT + ",\"metadata\":{\"team\":\"red\",\"old\":\"\"}}");
+
+        JsonObject found = object(send("GET", path + "?selector=team=red&selector=!old", ""));
+
+        assertThat(found.get("selector").getAsString()).isEqualTo("team=red,!old");
+        assertThat(found.toString())
+                .containsAnyOf("\"id\":\"a\"", "\"instances\":1,")
+                .doesNotContain("\"id\":\"b\"");
+        assertThat(object(send("GET", path, "")).has("selector")).isFalse();
+        assertThat(send("GET", path + "?selector=team==red", "").statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void streamRefusesASelector() {
+        HttpResponse<String> refused = send(request("GET", "/v1/services/selected?selector=team", "")
+                .header("Accept", "text/event-stream")
+                .build());
+
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(refused.body()).contains("none for a stream");
+    }
+
     @Test
     void spellingsOfAnAddressAreOneHost() {
         send("PUT", "/v1/services/spelled/a", ENDPOINT.replace("10.0.0.1", "::1") + "}");

@@ -21,6 +21,7 @@ import dev.muster.client.LookupResult;
 import dev.muster.client.MusterClient;
 import dev.muster.client.Position;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceQuery;
 import dev.muster.client.ServiceSummary;
 import dev.muster.client.WriteResult;
 import dev.muster.config.DurationText;
@@ -43,6 +44,10 @@ public final class ServicesCommand {
     static final String CONSISTENCY_HELP =
             "How fresh the answer must be: linearizable, bounded=DURATION, or local: the state of the "
                     + "node that answers. Default: linearizable";
+    private static final String SELECTOR_HELP =
+            "Only instances whose metadata meets all conditions: KEY=VALUE, KEY!=VALUE, "
+                    + "KEY (present) or !KEY (missing), separated by commas.";
+    private static final String NONE_SELECTED = "no instance matches the selector";
     private static final String AT_HELP = "Shows the state at this revision, this duration ago, or at a time such as "
             + "2026-11-22T03:00:00Z. The retained events limit how far back.";
 
@@ -57,6 +62,12 @@ public final class ServicesCommand {
             header = "Lists the services.",
             description = "Lists all namespaces, unless --namespace is given.")
     int ls(
+            @Option(
+                            names = {"-l", "--selector"},
+                            paramLabel = "CONDITIONS",
+                            defaultValue = "",
+                            description = SELECTOR_HELP)
+                    String selector,
             @Option(
                             names = "--consistency",
                             paramLabel = "LEVEL",
@@ -80,6 +91,11 @@ public final class ServicesCommand {
                 throw new CliException(
                         ExitCode.INVALID, "--at: only without --health and --troubled, which show the present");
             }
+            if (!selector.isEmpty()) {
+                throw new CliException(
+                        ExitCode.INVALID,
+                        "--selector: only without --health and --troubled, which judge whole services");
+            }
             FleetView.services(
                     context.output(),
                     FleetReports.read(
@@ -89,15 +105,16 @@ public final class ServicesCommand {
             return ExitCode.OK.number();
         }
         return context.withClient(client -> {
-                    String namespace = context.settings().namespace();
-                    List<ServiceSummary> services = (at == null
-                                    ? client.services(namespace, consistency)
-                                    : client.services(namespace, consistency, at.toMoment()))
+                    ServiceQuery query = ServiceQuery.all()
+                            .namespace(context.settings().namespace())
+                            .consistency(consistency)
+                            .selector(selector);
+                    List<ServiceSummary> services = client.services(at == null ? query : query.at(at.toMoment()))
                             .toList();
                     Output output = context.output();
                     output.list(ServiceListView.COLUMNS, services, () -> ServiceListView.document(services));
                     if (services.isEmpty()) {
-                        output.talk("there are no services");
+                        output.talk(selector.isEmpty() ? "there are no services" : NONE_SELECTED);
                     }
                     if (at == null && output.isTable()) {
                         FleetReports.mentionLosses(context, client, consistency);
@@ -120,6 +137,12 @@ public final class ServicesCommand {
             @Parameters(paramLabel = "SERVICE[/ID]", description = "The service, or one instance of it.") Target target,
             @Option(names = "--all", description = "Includes instances that do not serve.") boolean all,
             @Option(
+                            names = {"-l", "--selector"},
+                            paramLabel = "CONDITIONS",
+                            defaultValue = "",
+                            description = SELECTOR_HELP)
+                    String selector,
+            @Option(
                             names = "--consistency",
                             paramLabel = "LEVEL",
                             defaultValue = "linearizable",
@@ -127,7 +150,10 @@ public final class ServicesCommand {
                     Consistency consistency,
             @Option(names = "--at", paramLabel = "REVISION|10m|TIME", description = AT_HELP) @Nullable
                     MomentArgument at) {
-        LookupQuery query = LookupQuery.of(target.service()).id(target.id()).consistency(consistency);
+        LookupQuery query = LookupQuery.of(target.service())
+                .id(target.id())
+                .selector(selector)
+                .consistency(consistency);
         LookupQuery lookup = all || !target.id().isEmpty() ? query.withNotServing() : query;
         return context.withClient(client -> show(client, target, at == null ? lookup : lookup.at(at.toMoment())))
                 .number();
@@ -268,6 +294,12 @@ public final class ServicesCommand {
                 () -> InstanceView.document(namespace, target.service(), result));
         if (output.isTable()) {
             explain(output, namespace + "/" + target.service(), result);
+            if (!query.selector().isEmpty()
+                    && result.known()
+                    && result.instances().isEmpty()
+                    && result.notServing() == 0) {
+                output.talk(NONE_SELECTED);
+            }
         }
         return ExitCode.OK;
     }

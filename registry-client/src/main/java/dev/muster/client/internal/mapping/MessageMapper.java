@@ -10,6 +10,7 @@ import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.Position;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceQuery;
 import dev.muster.client.ServiceSummary;
 import dev.muster.client.WriteResult;
 import dev.muster.encoded.v1.EncodedLookupResponse;
@@ -116,6 +117,7 @@ public final class MessageMapper {
                 .setService(query.service())
                 .setId(query.id())
                 .setAll(query.notServing())
+                .setSelector(query.selector())
                 .setRead(read(query.consistency()).setMinRevision(query.minRevision()));
         query.moment().ifPresent(moment -> request.setAt(moment(moment)));
         return request.build();
@@ -129,14 +131,13 @@ public final class MessageMapper {
                 .build();
     }
 
-    public static ListServicesRequest listServices(
-            String namespace, dev.muster.client.Consistency consistency, int pageSize, String pageToken) {
-        return ListServicesRequest.newBuilder()
-                .setNamespace(namespace)
-                .setPageSize(pageSize)
-                .setPageToken(pageToken)
-                .setRead(read(consistency))
-                .build();
+    public static ListServicesRequest.Builder listServices(ServiceQuery query) {
+        ListServicesRequest.Builder request = ListServicesRequest.newBuilder()
+                .setNamespace(query.namespace())
+                .setSelector(query.selector())
+                .setRead(read(query.consistency()));
+        query.moment().ifPresent(moment -> request.setAt(moment(moment)));
+        return request;
     }
 
     public static WriteResult writeResult(Result result) {

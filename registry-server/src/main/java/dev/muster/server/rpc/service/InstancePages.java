@@ -13,7 +13,6 @@ import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.rpc.access.Visibility;
 import dev.muster.v1.Header;
-import dev.muster.v1.Instance;
 import dev.muster.v1.ListInstancesRequest;
 import dev.muster.v1.ListInstancesResponse;
 import java.util.Collections;
@@ -21,13 +20,14 @@ import java.util.List;
 
 /**
  * Collects a page of instances of all services. It ends when it is full, or after a maximum number of examined instances, so
- * that a search for a host does not occupy a thread for long. Confined to one thread.
+ * that a search for a host or for metadata does not occupy a thread for long. Confined to one thread.
  */
 final class InstancePages {
-    /** The maximum number of instances that are compared with the host for one page. */
+    /** The maximum number of instances that are examined for one page. */
     static final int MAX_EXAMINED = 10_000;
 
     private final ListInstancesRequest request;
+    private final Selection selection;
     private final int size;
     private final ListInstancesResponse.Builder page;
     private InstanceName last;
@@ -39,6 +39,10 @@ final class InstancePages {
         this.size = request.getPageSize() == 0 ? Limits.DEFAULT_PAGE_SIZE : request.getPageSize();
         this.page = ListInstancesResponse.newBuilder().setHeader(header);
         this.last = start(request);
+        this.selection = new Selection(request.getSelector());
+        if (!request.getSelector().isEmpty()) {
+            page.setSelector(request.getSelector());
+        }
     }
 
     /** Returns the instance after which the page starts. Throws a {@link Rejection} if the token is invalid. */
@@ -85,9 +89,8 @@ final class InstancePages {
                 return false;
             }
             examined++;
-            Instance found = instance.toInstance();
-            if (isAtHost(found)) {
-                page.addInstances(found);
+            if (isAtHost(instance) && selection.includes(instance)) {
+                page.addInstances(instance.toInstance());
                 bytes += instance.size();
             }
             last = instance.key();
@@ -95,9 +98,8 @@ final class InstancePages {
         return true;
     }
 
-    private boolean isAtHost(Instance instance) {
+    private boolean isAtHost(InstanceRecord instance) {
         return request.getHost().isEmpty()
-                || instance.getEndpointsList().stream()
-                        .anyMatch(endpoint -> HostNames.same(endpoint.getHost(), request.getHost()));
+                || instance.hosts().stream().anyMatch(host -> HostNames.same(host, request.getHost()));
     }
 }

@@ -19,18 +19,20 @@ final class Lookups {
 
     static ListMessage answer(RegistryState state, LookupRequest request, Header header) {
         ServiceEntry service = state.catalog().service(ServiceName.of(request.getNamespace(), request.getService()));
-        List<InstanceRecord> asked = asked(service, request.getId());
+        List<InstanceRecord> asked = new Selection(request.getSelector()).of(asked(service, request.getId()));
         List<InstanceRecord> shown = request.getAll() || service == null || service.serving() == service.size()
                 ? asked
                 : asked.stream().filter(InstanceRecord::serving).toList();
-        LookupResponse head = LookupResponse.newBuilder()
+        LookupResponse.Builder head = LookupResponse.newBuilder()
                 .setHeader(header)
                 .setKnown(service != null && service.size() > 0)
                 .setNotServing(asked.size() - shown.size())
-                .setHeld(held(state, shown))
-                .build();
+                .setHeld(held(state, shown));
+        if (!request.getSelector().isEmpty()) {
+            head.setSelector(request.getSelector());
+        }
         return new ListMessage(
-                head,
+                head.build(),
                 LookupResponse.INSTANCES_FIELD_NUMBER,
                 request.hasAt() ? Elements.ofPast(shown) : Elements.of(shown));
     }
@@ -58,7 +60,8 @@ final class Lookups {
         return held(state, service.unordered());
     }
 
-    private static int held(RegistryState state, Iterable<InstanceRecord> instances) {
+    /** The number of these instances that are held. */
+    static int held(RegistryState state, Iterable<InstanceRecord> instances) {
         int held = 0;
         if (state.leases().heldCount() > 0) {
             for (InstanceRecord instance : instances) {

@@ -77,6 +77,17 @@ public final class Reads {
             throw Rejection.invalid(
                     "limit", Integer.toUnsignedLong(request.getLimit()), "none; only explanations have a limit");
         }
+        if (!Selection.parse(request.getSelector()).selectsAll()
+                && !request.getId().isEmpty()) {
+            throw Rejection.invalid("selector", request.getSelector(), "none together with an id");
+        }
+    }
+
+    /** Throws a {@link Rejection} if the request is not valid. */
+    public void check(ListServicesRequest request) {
+        replica.rules().listServices(request);
+        ServicePages.start(request);
+        Selection.parse(request.getSelector());
     }
 
     CompletableFuture<Payload> lookup(LookupRequest request, Caller caller) {
@@ -91,6 +102,9 @@ public final class Reads {
 
     CompletableFuture<Payload> explain(LookupRequest request, Caller caller) {
         replica.rules().lookup(request);
+        if (!request.getSelector().isEmpty()) {
+            throw Rejection.invalid("selector", request.getSelector(), "none; only lookups and lists have a selector");
+        }
         return search(request.hasAt() ? pastReads : explanations, request.getRead(), () -> {
             long age = age(request.getRead());
             CompletableFuture<RegistryState> read = request.hasAt()
@@ -105,8 +119,7 @@ public final class Reads {
     }
 
     CompletableFuture<ListServicesResponse> list(ListServicesRequest request, Caller caller) {
-        replica.rules().listServices(request);
-        ServicePages.start(request);
+        check(request);
         return request.hasAt()
                 ? past(request.getAt(), request.getRead())
                         .thenApply(then -> ServicePages.answer(
@@ -117,6 +130,7 @@ public final class Reads {
     CompletableFuture<ListInstancesResponse> instances(ListInstancesRequest request, Caller caller) {
         Validation.listInstances(request);
         InstancePages.start(request);
+        Selection.parse(request.getSelector());
         return admit(request.getRead()).thenApply(nothing -> {
             long age = age(request.getRead());
             RegistryState state = replica.state();

@@ -2,10 +2,12 @@
 package dev.muster.server.rpc.service;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import dev.muster.core.Limits;
 import dev.muster.core.Locks;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
+import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.rpc.access.Visibility;
@@ -13,6 +15,8 @@ import dev.muster.v1.Header;
 import dev.muster.v1.ListServicesRequest;
 import dev.muster.v1.ListServicesResponse;
 import dev.muster.v1.ServiceSummary;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -34,22 +38,14 @@ public final class ServicePages {
     static ListServicesResponse answer(
             RegistryState state, ListServicesRequest request, Header header, Visibility visibility) {
         int size = request.getPageSize() == 0 ? Limits.DEFAULT_PAGE_SIZE : request.getPageSize();
-        boolean isFirst = request.getPageToken().isEmpty();
-        ServiceName after = start(request);
         ListServicesResponse.Builder page = ListServicesResponse.newBuilder().setHeader(header);
-        Set<String> names = Set.copyOf(request.getNamesList());
+        Iterable<ServiceEntry> services = wanted(state, request, visibility);
+        if (!request.getSelector().isEmpty()) {
+            return selected(state, services, size, page.setSelector(request.getSelector()));
+        }
+        boolean isFirst = request.getPageToken().isEmpty();
         int total = 0;
-        for (ServiceEntry service : state.catalog().servicesAfter(after.namespace(), after.service())) {
-            if (!request.getNamespace().isEmpty() && !request.getNamespace().equals(service.namespace())) {
-                break;
-            }
-            boolean isNamed = names.isEmpty() || names.contains(service.name().toString());
-            if (service.size() == 0
-                    || !isNamed
-                    || !isWanted(state, service, request)
-                    || !visibility.includes(service)) {
-                continue;
-            }
+        for (ServiceEntry service : services) {
             total++;
             if (total <= size) {
                 page.addServices(summary(state, service));
@@ -62,6 +58,46 @@ public final class ServicePages {
             page.setNextPageToken(PageToken.of(last.getNamespace(), last.getService()));
         }
         return isFirst ? page.setTotal(total).build() : page.build();
+    }
+
+    /** The page also ends after a maximum number of examined instances, so that it does not occupy a thread for long. */
+    private static ListServicesResponse selected(
+            RegistryState state, Iterable<ServiceEntry> services, int size, ListServicesResponse.Builder page) {
+        Selection selection = new Selection(page.getSelector());
+        int examined = 0;
+        for (Iterator<ServiceEntry> rest = services.iterator(); rest.hasNext(); ) {
+            ServiceEntry service = rest.next();
+            List<InstanceRecord> selected = selection.of(service.instances());
+            if (!selected.isEmpty()) {
+                page.addServices(summary(state, service).toBuilder()
+                        .setInstances(selected.size())
+                        .setServing((int) selected.stream()
+                                .filter(InstanceRecord::serving)
+                                .count())
+                        .setHeld(Lookups.held(state, selected)));
+            }
+            examined += service.size();
+            if ((page.getServicesCount() == size || examined >= InstancePages.MAX_EXAMINED) && rest.hasNext()) {
+                return page.setNextPageToken(PageToken.of(service.namespace(), service.service()))
+                        .build();
+            }
+        }
+        return page.build();
+    }
+
+    /** Returns the services from the start of the page on that the request asks for, apart from its selector. */
+    private static Iterable<ServiceEntry> wanted(
+            RegistryState state, ListServicesRequest request, Visibility visibility) {
+        ServiceName after = start(request);
+        Set<String> names = Set.copyOf(request.getNamesList());
+        return () -> Streams.stream(state.catalog().servicesAfter(after.namespace(), after.service()))
+                .takeWhile(service -> request.getNamespace().isEmpty()
+                        || request.getNamespace().equals(service.namespace()))
+                .filter(service -> service.size() > 0
+                        && (names.isEmpty() || names.contains(service.name().toString()))
+                        && isWanted(state, service, request)
+                        && visibility.includes(service))
+                .iterator();
     }
 
     private static boolean isWanted(RegistryState state, ServiceEntry service, ListServicesRequest request) {

@@ -10,7 +10,6 @@ import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.service.Reads;
-import dev.muster.server.rpc.service.ServicePages;
 import dev.muster.server.rpc.service.Unary;
 import dev.muster.server.rpc.session.SessionService.Dependencies;
 import dev.muster.v1.ReadOptions;
@@ -66,8 +65,7 @@ final class SessionReadBatch {
     }
 
     void listServices(Request request) {
-        reads.rules().listServices(request.getListServices());
-        ServicePages.start(request.getListServices());
+        reads.check(request.getListServices());
         check(request, request.getListServices().hasAt());
         add(
                 request,

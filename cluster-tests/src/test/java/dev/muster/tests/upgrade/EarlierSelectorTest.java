@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.muster.cli.InProcessCli;
+import dev.muster.client.Change;
+import dev.muster.client.Consistency;
+import dev.muster.client.InstanceStatus;
+import dev.muster.client.LookupQuery;
+import dev.muster.client.LookupResult;
+import dev.muster.client.Moment;
+import dev.muster.client.MusterClient;
+import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceQuery;
+import dev.muster.client.ServiceSummary;
+import dev.muster.testing.ProcessLock;
+import dev.muster.testing.TestCluster;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Java and the command line give the same answers, whether the node applies a selector or ignores it. */
+@Tag("upgrade")
+@ExtendWith(ProcessLock.class)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class EarlierSelectorTest {
+    @Test
+    void nodeOfThisReleaseSelects() {
+        try (TestCluster cluster =
+                TestCluster.named("selector").nodes(1).embedded(true).start()) {
+            check(cluster);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(EarlierRelease.VERSIONS)
+    void clientSelectsForANodeOfAnEarlierRelease(String version) throws IOException, InterruptedException {
+        try (TestCluster cluster = TestCluster.named("selector-" + version)
+                .nodes(1)
+                .release(EarlierRelease.named(version))
+                .start()) {
+            check(cluster);
+        }
+    }
+
+    private static void check(TestCluster cluster) {
+        MusterClient client = cluster.client();
+        register(client, "mail", "m-test", "test", InstanceStatus.UP);
+        register(client, "mail", "m-prod", "prod", InstanceStatus.UP);
+        register(client, "orders", "o-prod", "prod", InstanceStatus.UP);
+        register(client, "orders", "o-prod-down", "prod", InstanceStatus.DOWN);
+        register(client, "orders", "o-test", "test", InstanceStatus.UP);
+        Moment before = Moment.of(register(client, "orders", "o-test-down", "test", InstanceStatus.DOWN));
+        register(client, "mail", "m-prod", "test", InstanceStatus.UP);
+
+        checkLookups(client, before);
+        checkLists(client, before);
+        checkCommands(Map.of("MUSTER_ENDPOINTS", String.join(",", cluster.endpoints()), "MUSTER_TIMEOUT", "30s"));
+    }
+
+    private static void checkLookups(MusterClient client, Moment before) {
+        LookupQuery orders = LookupQuery.of("orders").selector("env=prod");
+        for (Consistency consistency : new Consistency[] {Consistency.LINEARIZABLE, Consistency.LOCAL}) {
+            LookupResult found = client.lookup(orders.consistency(consistency));
+            assertThat(found.instances()).extracting(ServiceInstance::id).containsExactly("o-prod");
+            assertThat(found.notServing()).isOne();
+        }
+        assertThat(client.lookup(orders.withNotServing()).instances())
+                .extracting(ServiceInstance::id)
+                .containsExactly("o-prod", "o-prod-down");
+
+        LookupQuery mail = LookupQuery.of("mail").selector("env=prod");
+        assertThat(client.lookup(mail).instances()).isEmpty();
+        assertThat(client.lookup(mail).known()).isTrue();
+        assertThat(client.lookup(mail.at(before)).instances())
+                .extracting(ServiceInstance::id)
+                .containsExactly("m-prod");
+
+        assertThatThrownBy(() -> client.lookup(mail.selector("env==prod"))).hasMessageStartingWith("INVALID: selector");
+        assertThatThrownBy(() -> client.lookup(mail.id("m-test"))).hasMessageStartingWith("INVALID: selector");
+        assertThatThrownBy(() -> client.explain(mail)).hasMessageStartingWith("INVALID: selector");
+    }
+
+    private static void checkLists(MusterClient client, Moment before) {
+        ServiceQuery prod = ServiceQuery.all().selector("env=prod");
+        assertThat(client.services(prod))
+                .extracting(ServiceSummary::service, ServiceSummary::instances, ServiceSummary::serving)
+                .containsExactly(tuple("orders", 2, 1));
+        assertThat(client.services(prod.at(before)))
+                .extracting(ServiceSummary::service)
+                .containsExactly("mail", "orders");
+    }
+
+    private static void checkCommands(Map<String, String> environment) {
+        InProcessCli.Result get = InProcessCli.run(environment, "services", "get", "orders", "-l", "env=prod");
+        assertThat(get.out()).contains("o-prod ").doesNotContain("o-test");
+        assertThat(get.err()).contains("1 more do not serve");
+
+        assertThat(InProcessCli.run(environment, "services", "get", "mail", "--selector=!env")
+                        .err())
+                .contains("no instance matches the selector");
+        assertThat(InProcessCli.run(environment, "services", "ls", "--selector", "env=prod")
+                        .out())
+                .contains("orders")
+                .doesNotContain("mail");
+        assertThat(InProcessCli.run(environment, "services", "ls", "-l", "env=prod,")
+                        .exitCode())
+                .isEqualTo(3);
+        assertThat(InProcessCli.run(environment, "services", "ls", "--health", "-l", "env")
+                        .exitCode())
+                .isEqualTo(3);
+    }
+
+    /** Returns the revision. */
+    private static long register(MusterClient client, String service, String id, String env, InstanceStatus status) {
+        return client.writeDirect(Change.register(ServiceInstance.of(service, id)
+                        .endpoint("http", "127.0.0.1", 80)
+                        .metadata("env", env)
+                        .status(status)))
+                .position()
+                .revision();
+    }
+}

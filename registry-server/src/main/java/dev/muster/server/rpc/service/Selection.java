@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.rpc.service;
+
+import dev.muster.core.Rejection;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.selector.MetadataSelector;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the selector of a request to instances of the catalog. Consecutive instances that share their metadata are parsed once.
+ * Confined to one thread.
+ */
+final class Selection {
+    private final MetadataSelector selector;
+    private @Nullable InstanceRecord previous;
+    private boolean previousMatches;
+
+    /** Throws a {@link Rejection} if the selector is invalid. */
+    Selection(String selector) {
+        this.selector = parse(selector);
+    }
+
+    /** Throws a {@link Rejection} if the selector is invalid. */
+    static MetadataSelector parse(String selector) {
+        try {
+            return MetadataSelector.parse(selector);
+        } catch (MetadataSelector.InvalidException e) {
+            throw Rejection.invalid("selector", selector, e.expected());
+        }
+    }
+
+    List<InstanceRecord> of(List<InstanceRecord> instances) {
+        return selector.selectsAll()
+                ? instances
+                : instances.stream().filter(this::includes).toList();
+    }
+
+    boolean includes(InstanceRecord instance) {
+        if (selector.selectsAll()) {
+            return true;
+        }
+        if (previous == null || !instance.sharesMetadataWith(previous)) {
+            previousMatches = selector.matches(instance.toInstance().getMetadataMap());
+            previous = instance;
+        }
+        return previousMatches;
+    }
+}
