@@ -13,6 +13,7 @@ import dev.muster.server.Hang;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.rpc.service.EncodedMarshaller;
 import dev.muster.server.rpc.session.SessionHandler;
+import dev.muster.v1.BatchRequest;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
 import dev.muster.v1.CloseSessionRequest;
@@ -42,6 +43,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -57,6 +59,7 @@ import java.util.regex.Pattern;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class SessionServiceTest {
@@ -429,6 +432,54 @@ final class SessionServiceTest {
             assertThat(liveObjects(InstanceKey.class) - before).isLessThan(removals / 2);
         } finally {
             stalled.shutdownNow();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void streamWhoseClientDoesNotReadIsEndedInsteadOfKeepingAllNotices() throws Exception {
+        Client owner = opened();
+        ManagedChannel stalled = NettyChannelBuilder.forTarget(node.address())
+                .usePlaintext()
+                .flowControlWindow(1_024)
+                .build();
+        try {
+            BlockingClientCall<ClientFrame, ServerFrame> call =
+                    SessionsGrpc.newBlockingV2Stub(stalled).open();
+            call.write(ClientFrame.newBuilder().setHello(hello(owner, 1)).build());
+            assertThat(call.read().hasHello()).isTrue();
+            int removals = 2 * SessionHandler.MAX_IN_FLIGHT;
+            registerAndRemove(owner, removals);
+
+            int notices = 0;
+            ServerFrame frame = call.read();
+            for (; !frame.hasEnd() && notices + frame.getRemovedCount() < removals; frame = call.read()) {
+                notices += frame.getRemovedCount();
+            }
+            assertThat(frame.getEnd().getReason()).isEqualTo(Reason.REASON_UNAVAILABLE);
+            assertThat(notices).isGreaterThanOrEqualTo(SessionHandler.MAX_IN_FLIGHT);
+        } finally {
+            stalled.shutdownNow();
+        }
+    }
+
+    /** The owner registers instances with long ids, and an operator removes them. */
+    private void registerAndRemove(Client owner, int count) {
+        int batchSize = 128;
+        for (int done = 0; done < count; done += batchSize) {
+            BatchRequest.Builder removals = BatchRequest.newBuilder();
+            for (int i = done + 1; i <= done + batchSize; i++) {
+                String id = "x".repeat(50) + i;
+                owner.stream.send(ClientFrame.newBuilder()
+                        .setAckBelow(done + 1)
+                        .addRequests(write(i, i, Replicas.register("orders", id, 0)))
+                        .build());
+                removals.addChangesBuilder()
+                        .getDeregisterBuilder()
+                        .setKey(Replicas.instance("orders", id).getKey());
+            }
+            assertThat(owner.reply(done + batchSize).hasRegister()).isTrue();
+            var unused = node.registry().batch(removals.build());
         }
     }
 

@@ -31,6 +31,7 @@ import dev.muster.v1.CloseSessionRequest;
 import dev.muster.v1.Error;
 import dev.muster.v1.InstanceKey;
 import dev.muster.v1.Member;
+import dev.muster.v1.Reason;
 import dev.muster.v1.ReplacedInstance;
 import dev.muster.v1.Request;
 import dev.muster.v1.ServerHello;
@@ -55,11 +56,16 @@ import org.jspecify.annotations.Nullable;
  * <p>gRPC delivers one frame at a time. All other methods are thread-safe.
  */
 public final class SessionHandler implements StreamObserver<ByteString> {
-    /** The maximum number of requests without a sent reply. The last accepted frame may exceed it. */
+    /** The maximum number of requests without a sent reply. The last accepted frame may exceed it. Also the maximum of unsent notices. */
     public static final int MAX_IN_FLIGHT = 8_192;
 
     /** The longest pause between two frames is the lease of the session divided by this number. */
     private static final int LEASE_SHARE = 10;
+
+    private static final Error UNREAD_NOTICES = Error.newBuilder()
+            .setReason(Reason.REASON_UNAVAILABLE)
+            .setMessage("the client has not read " + MAX_IN_FLIGHT + " notices; resume the session on a new stream")
+            .build();
 
     private static final OneofDescriptor CALL =
             Request.getDescriptor().getOneofs().get(0);
@@ -83,6 +89,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
     private final ReplyStream replies;
     private final FrameMemory memory;
     private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicInteger unsentNotices = new AtomicInteger();
     private final AtomicBoolean wantsFrame = new AtomicBoolean();
 
     /** Notices wait for the hello: only then is the caller known to own the session. */
@@ -149,8 +156,17 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         sendNotice(frame -> frame.addRemoved(instance));
     }
 
+    /** A client that misses notices learns of its losses from the hello of its next stream. */
     private void sendNotice(ReplyStream.Part notice) {
-        var unused = helloSent.thenRun(() -> replies.add(notice));
+        if (unsentNotices.get() >= MAX_IN_FLIGHT) {
+            end(UNREAD_NOTICES);
+            return;
+        }
+        unsentNotices.incrementAndGet();
+        var unused = helloSent.thenRun(() -> replies.add(frame -> {
+            unsentNotices.decrementAndGet();
+            notice.accept(frame);
+        }));
     }
 
     private void subscribe(long id) {
