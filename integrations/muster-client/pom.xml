@@ -193,6 +193,10 @@
                   <shadedPattern>dev.muster.client.internal.shaded.dev.muster.encoded</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>dev.muster.reserved</pattern>
+                  <shadedPattern>dev.muster.client.internal.shaded.dev.muster.reserved</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>dev.muster.selector</pattern>
                   <shadedPattern>dev.muster.client.internal.shaded.dev.muster.selector</shadedPattern>
                 </relocation>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client;
 
+import dev.muster.reserved.ReservedNames;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -19,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InstanceUpdate {
     private static final InstanceUpdate NONE = new InstanceUpdate(null, false, null, null, Set.of());
-    private static final String RESERVED_PREFIX = "muster.";
-    private static final String CHECK = "muster.check";
-    private static final String CHECK_RESULT = "muster.check.result";
 
     private final @Nullable InstanceStatus status;
     private final boolean drain;
@@ -125,12 +123,12 @@ public final class InstanceUpdate {
         updated = weight == null ? updated : updated.weight(weight);
         Map<String, String> entries = new TreeMap<>(instance.metadata());
         if (metadata != null) {
-            entries.keySet().removeIf(key -> !key.startsWith(RESERVED_PREFIX));
+            entries.keySet().removeIf(key -> !key.startsWith(ReservedNames.METADATA_PREFIX));
             entries.putAll(metadata);
         }
         entries.keySet().removeAll(removed);
-        if (removed.contains(CHECK)) {
-            entries.remove(CHECK_RESULT);
+        if (removed.contains(ReservedNames.CHECK)) {
+            entries.remove(ReservedNames.CHECK_RESULT);
         }
         return updated.metadata(entries);
     }

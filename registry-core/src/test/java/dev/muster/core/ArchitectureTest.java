@@ -35,6 +35,7 @@ final class ArchitectureTest {
             .resideInAnyPackage(
                     "",
                     "dev.muster.core..",
+                    "dev.muster.reserved",
                     "dev.muster.v1",
                     "dev.muster.internal.v1",
                     "com.google.protobuf",

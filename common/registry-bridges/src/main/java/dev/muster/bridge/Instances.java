@@ -2,6 +2,7 @@
 package dev.muster.bridge;
 
 import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
@@ -14,9 +15,6 @@ import java.util.TreeMap;
 public final class Instances {
     /** The name of the endpoint that clients get which expect only one. */
     public static final String MAIN_ENDPOINT = "http";
-
-    /** The start of the names of metadata that belongs to a bridge. */
-    public static final String OWN_METADATA = "muster.";
 
     private Instances() {}
 
@@ -40,7 +38,7 @@ public final class Instances {
      */
     public static Map<String, String> metadata(Instance instance) {
         Map<String, String> metadata = new TreeMap<>(instance.getMetadataMap());
-        metadata.keySet().removeIf(name -> name.startsWith(OWN_METADATA));
+        metadata.keySet().removeIf(name -> name.startsWith(ReservedNames.METADATA_PREFIX));
         addMissing(metadata, "zone", instance.getZone());
         addMissing(metadata, "version", instance.getVersion());
         addMissing(metadata, "weight", Integer.toString(instance.getWeight()));

@@ -6,13 +6,13 @@ import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.Registrations;
 import dev.muster.core.catalog.ServiceEntry;
-import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.catalog.Tombstone;
 import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.name.InstanceName;
 import dev.muster.internal.v1.MarkDown;
 import dev.muster.internal.v1.Registration;
+import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.BatchResponse;
 import dev.muster.v1.Change;
@@ -317,8 +317,8 @@ final class CatalogChanges {
                     after.toBuilder().setModifyRevision(draft.nextRevision()).build());
             draft.catalog = draft.catalog.with(changed);
             boolean lostCheck = draft.rules().hasOverrides()
-                    && before.containsMetadata(SystemMetadata.CHECK)
-                    && !after.containsMetadata(SystemMetadata.CHECK);
+                    && before.containsMetadata(ReservedNames.CHECK)
+                    && !after.containsMetadata(ReservedNames.CHECK);
             draft.emit(
                     EventType.EVENT_TYPE_INSTANCE_UPDATED,
                     lostCheck ? cause + "; its check was removed" : cause,

@@ -5,6 +5,7 @@ import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.maintenance.Coverage;
+import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
 import dev.muster.v1.UpdateRequest;
@@ -23,7 +24,7 @@ final class InstanceUpdates {
     static LayeredInstance update(Draft draft, InstanceRecord current, UpdateRequest request) {
         LayeredInstance next = LayeredInstance.of(current);
         boolean own = isByOwner(draft, current, request);
-        boolean hadCheck = next.metadata().containsKey(SystemMetadata.CHECK);
+        boolean hadCheck = next.metadata().containsKey(ReservedNames.CHECK);
         if (request.hasMetadata() || request.getRemoveMetadataCount() > 0) {
             if (own) {
                 next.setOwnMetadata(metadata(draft, next.ownMetadata(), request));
@@ -48,10 +49,10 @@ final class InstanceUpdates {
     static LayeredInstance registerAgain(InstanceRecord current, Instance requested) {
         LayeredInstance before = LayeredInstance.of(current);
         LayeredInstance next = before.registeredAgain(requested);
-        boolean isByFile = requested.getLease() == 0 && requested.containsMetadata(SystemMetadata.OWNER);
+        boolean isByFile = requested.getLease() == 0 && requested.containsMetadata(ReservedNames.OWNER);
         if (isByFile && current.inMaintenance() && requested.getStatus() == Status.STATUS_DRAINING) {
-            keepStatus(next, before.ownStatus(), before.metadata().containsKey(SystemMetadata.CHECK));
-            if (requested.containsMetadata(SystemMetadata.ZERO_WEIGHT)) {
+            keepStatus(next, before.ownStatus(), before.metadata().containsKey(ReservedNames.CHECK));
+            if (requested.containsMetadata(ReservedNames.ZERO_WEIGHT)) {
                 // Such a registration relies on its drain to keep calls away.
                 next.setOwnWeight(0);
             }
@@ -87,7 +88,7 @@ final class InstanceUpdates {
 
     /** The command of release 0.4.0 expects a revision too, if it changes metadata. Only a service file changes such entries by itself. */
     private static boolean isByOperator(InstanceRecord current, Map<String, String> requested) {
-        return !requested.containsKey(SystemMetadata.OWNER)
+        return !requested.containsKey(ReservedNames.OWNER)
                 && !LayeredInstance.userEntries(requested)
                         .equals(LayeredInstance.userEntries(current.toInstance().getMetadataMap()));
     }
@@ -95,7 +96,7 @@ final class InstanceUpdates {
     /** Who removes a check would have ended its verdict too, had the instance not seemed to drain. No checker would revise it. */
     private static void keepStatus(LayeredInstance next, Status own, boolean hadCheck) {
         boolean verdictEnds =
-                hadCheck && !next.metadata().containsKey(SystemMetadata.CHECK) && own != Status.STATUS_DRAINING;
+                hadCheck && !next.metadata().containsKey(ReservedNames.CHECK) && own != Status.STATUS_DRAINING;
         next.setOwnStatus(verdictEnds ? Status.STATUS_UP : own);
     }
 
@@ -119,8 +120,8 @@ final class InstanceUpdates {
             next.putAll(request.getMetadata().getEntriesMap());
         }
         request.getRemoveMetadataList().forEach(next::remove);
-        if (request.getRemoveMetadataList().contains(SystemMetadata.CHECK)) {
-            next.remove(SystemMetadata.CHECK_RESULT);
+        if (request.getRemoveMetadataList().contains(ReservedNames.CHECK)) {
+            next.remove(ReservedNames.CHECK_RESULT);
         }
         return next;
     }

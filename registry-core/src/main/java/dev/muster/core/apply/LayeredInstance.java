@@ -6,6 +6,7 @@ import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Overrides;
 import dev.muster.v1.Status;
@@ -24,8 +25,6 @@ import java.util.TreeSet;
  * somebody else sets a status. Entries of {@link SystemMetadata} have only one layer. Not thread-safe.
  */
 final class LayeredInstance {
-    private static final String CHECKERS = "checker.";
-
     /** With the own status, and with the weight and the metadata that count. */
     private final Instance.Builder instance;
 
@@ -176,15 +175,16 @@ final class LayeredInstance {
         if (!SystemMetadata.isChecked(instance) || ownStatus() == Status.STATUS_DRAINING) {
             return false;
         }
-        return instance.containsMetadata(SystemMetadata.CHECK_RESULT)
+        return instance.containsMetadata(ReservedNames.CHECK_RESULT)
                 ? ownStatus() != Status.STATUS_DOWN
                 : ownStatus() == Status.STATUS_DOWN || hasCheckers(draft);
     }
 
     private static boolean hasCheckers(Draft draft) {
-        for (ServiceEntry service : draft.catalog.servicesAfter(ServiceName.SYSTEM_NAMESPACE, CHECKERS)) {
+        for (ServiceEntry service :
+                draft.catalog.servicesAfter(ServiceName.SYSTEM_NAMESPACE, ReservedNames.CHECKER_PREFIX)) {
             if (!service.namespace().equals(ServiceName.SYSTEM_NAMESPACE)
-                    || !service.service().startsWith(CHECKERS)) {
+                    || !service.service().startsWith(ReservedNames.CHECKER_PREFIX)) {
                 break;
             }
             if (service.size() > 0) {

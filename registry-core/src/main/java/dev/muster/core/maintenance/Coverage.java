@@ -8,6 +8,7 @@ import dev.muster.core.catalog.SystemMetadata;
 import dev.muster.core.name.HostNames;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.reserved.ReservedNames;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Predicate;
@@ -17,7 +18,7 @@ public final class Coverage {
     /** The position before the first instance. */
     public static final InstanceName START = new InstanceName(new ServiceName("", ""), "");
 
-    private static final byte[] OWNER = SystemMetadata.OWNER.getBytes(StandardCharsets.UTF_8);
+    private static final byte[] OWNER = ReservedNames.OWNER.getBytes(StandardCharsets.UTF_8);
 
     private Coverage() {}
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.name;
 
+import dev.muster.reserved.ReservedNames;
+
 /**
  * The name of a service, with an explicit namespace. Ordered by namespace, then by service. Immutable.
  *
@@ -15,7 +17,7 @@ public record ServiceName(String namespace, String service) implements Comparabl
     public static final String LOCKS_NAMESPACE = "locks";
 
     /** The namespace in which keepers, checkers, mirrors and backups register. */
-    public static final String SYSTEM_NAMESPACE = "muster";
+    public static final String SYSTEM_NAMESPACE = ReservedNames.NAMESPACE;
 
     /**
      * Normalizes the name of a request: an empty namespace means the default one, and the service is converted to lower

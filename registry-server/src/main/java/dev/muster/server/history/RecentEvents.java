@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.history;
 
-import dev.muster.core.catalog.SystemMetadata;
+import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.Instance;
@@ -172,8 +172,8 @@ final class RecentEvents {
         Event.Builder compact = event.toBuilder().clearPast();
         if (event.getType() == EventType.EVENT_TYPE_INSTANCE_UPDATED) {
             Instance before = event.getPast().getInstance();
-            if (before.containsMetadata(SystemMetadata.CHECK)) {
-                compact.getPastBuilder().getInstanceBuilder().putMetadata(SystemMetadata.CHECK, "");
+            if (before.containsMetadata(ReservedNames.CHECK)) {
+                compact.getPastBuilder().getInstanceBuilder().putMetadata(ReservedNames.CHECK, "");
             }
             if (before.getOverrides().getMaintenance()) {
                 compact.getPastBuilder()

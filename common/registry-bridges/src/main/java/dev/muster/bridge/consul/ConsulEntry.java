@@ -5,8 +5,8 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
-import dev.muster.bridge.Instances;
 import dev.muster.core.Limits;
+import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.Instance;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 public record ConsulEntry(String agent, String id, Check check, Map<String, Address> addresses) {
     /** The name of the metadata entry. */
-    public static final String METADATA_NAME = Instances.OWN_METADATA + "consul";
+    public static final String METADATA_NAME = ReservedNames.CONSUL;
 
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 

@@ -3,7 +3,7 @@ package dev.muster.bridge.eureka;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.muster.bridge.Instances;
+import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param override the status that an operator set instead; UNKNOWN for none
  */
 record EurekaEntry(EurekaStatus reported, EurekaStatus override, EurekaFields fields) {
-    static final String METADATA_NAME = Instances.OWN_METADATA + "eureka";
+    static final String METADATA_NAME = ReservedNames.METADATA_PREFIX + "eureka";
 
     private static final String REPORTED = "reported";
     private static final String OVERRIDE = "override";

@@ -3,6 +3,7 @@ package dev.muster.sync.reconcile;
 
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.site.Mirrors;
+import dev.muster.reserved.ReservedNames;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -36,7 +37,7 @@ public record Owner(String text) {
 
     /** Whether a listed instance belongs to its own program. Clients of Consul have no lease if checkers run their check. */
     public static boolean isItsProgram(ServiceInstance instance) {
-        return instance.listing().lease() != 0 || instance.metadata().containsKey("muster.consul");
+        return instance.listing().lease() != 0 || instance.metadata().containsKey(ReservedNames.CONSUL);
     }
 
     /** Returns the name of this owner in files; empty if no file can name it. */

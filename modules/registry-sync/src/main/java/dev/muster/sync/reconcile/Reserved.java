@@ -4,6 +4,7 @@ package dev.muster.sync.reconcile;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.name.ServiceName;
+import dev.muster.reserved.ReservedNames;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -16,7 +17,7 @@ public final class Reserved {
     }
 
     public static boolean isMetadataKey(String key) {
-        return key.startsWith("muster.");
+        return key.startsWith(ReservedNames.METADATA_PREFIX);
     }
 
     /** Returns a new map with the given entries, and with the reserved ones of the instance that they do not replace. */

@@ -3,7 +3,7 @@ package dev.muster.sync.reconcile;
 
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
-import dev.muster.core.catalog.SystemMetadata;
+import dev.muster.reserved.ReservedNames;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * completes one that was interrupted. Stateless.
  */
 final class ZeroWeight {
-    private static final String METADATA_KEY = SystemMetadata.ZERO_WEIGHT;
+    private static final String METADATA_KEY = ReservedNames.ZERO_WEIGHT;
 
     private ZeroWeight() {}
 

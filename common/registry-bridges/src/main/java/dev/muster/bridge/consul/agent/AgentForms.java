@@ -12,6 +12,7 @@ import dev.muster.bridge.Instances;
 import dev.muster.bridge.consul.CheckStatus;
 import dev.muster.bridge.consul.CheckTexts;
 import dev.muster.core.RegistryState;
+import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import java.util.HashSet;
@@ -137,7 +138,7 @@ final class AgentForms {
     private static JsonObject meta(Instance instance) {
         JsonObject meta = new JsonObject();
         new TreeMap<>(instance.getMetadataMap()).forEach((name, value) -> {
-            if (!name.equals(ConsulTags.ENTRY) && !name.startsWith(Instances.OWN_METADATA)) {
+            if (!name.equals(ConsulTags.ENTRY) && !name.startsWith(ReservedNames.METADATA_PREFIX)) {
                 meta.addProperty(name, value);
             }
         });

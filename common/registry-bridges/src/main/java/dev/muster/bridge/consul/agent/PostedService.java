@@ -12,6 +12,7 @@ import dev.muster.core.Rejection;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.reserved.ReservedNames;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Reason;
@@ -127,7 +128,7 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
     private static Map<String, String> metadata(Fields posted) {
         Map<String, String> metadata = posted.object("Meta").asTexts();
         for (String name : metadata.keySet()) {
-            if (name.equals(ConsulTags.ENTRY) || name.startsWith(Instances.OWN_METADATA)) {
+            if (name.equals(ConsulTags.ENTRY) || name.startsWith(ReservedNames.METADATA_PREFIX)) {
                 throw Rejection.invalid("a name in Meta", name, "another name; this registry uses this one itself");
             }
         }
