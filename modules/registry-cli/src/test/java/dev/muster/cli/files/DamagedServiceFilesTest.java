@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages a random folder of service files in ordinary ways, and applies it with {@code --prune --keep-services}. */
 @Tag("long")
-final class DamagedFolderTest {
+final class DamagedServiceFilesTest {
     private static final List<String> FILES = List.of("a.yaml", "b.yaml", "c.yaml");
     private static final List<String> SERVICES = List.of("cache", "db", "pay", "web");
     private static final List<String> WRONG_NAMES = List.of("%s.bak", "%s~", ".%s", "old/%s", "../%s");
