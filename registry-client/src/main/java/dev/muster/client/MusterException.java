@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * whether it is safe to repeat.
  *
  * <p>A node that is unreachable because of the settings for TLS counts as {@link Reason#UNAVAILABLE}. The problem of a view and the
- * failure of a listing or a status then have a {@link javax.net.ssl.SSLHandshakeException} among their causes.
+ * failure of a listing or a status then have a {@link javax.net.ssl.SSLHandshakeException} among their causes. If no node
+ * has ever answered the client, lookups, listings and direct writes do not wait for their timeout then.
  *
  * <p>For wrong use, methods of the client also throw {@link IllegalArgumentException}, {@link IllegalStateException}
  * and {@link NullPointerException}.

@@ -2,6 +2,7 @@
 package dev.muster.cli;
 
 import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.SinceArgument;
@@ -102,6 +103,7 @@ final class KeysCommand {
                     int count,
             @Option(names = "--each", description = "Prints each number on its own line.") boolean each) {
         return context.run(client -> {
+            ClusterAvailability.requireFittingTls(context.settings(), client);
             KeySet keys = client.keyspace(name).nextSet(count);
             if (each) {
                 show(StreamSupport.stream(keys.spliterator(), false).toList());

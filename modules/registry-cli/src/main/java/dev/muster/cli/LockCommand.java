@@ -2,6 +2,7 @@
 package dev.muster.cli;
 
 import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.client.LockRequest;
@@ -93,6 +94,7 @@ final class LockCommand implements Callable<Integer> {
         Starter starter = Starter.of(context.environment(), command, Math.min(typedWords, command.size()));
         LocksCommand.warnAboutNamespace(context);
         return context.callWithClient(client -> {
+            ClusterAvailability.requireFittingTls(context.settings(), client);
             MusterLock lock = acquire(client);
             Deadline kept = context.deadline(atLeast);
             // After an exception, closing the client releases the lock.

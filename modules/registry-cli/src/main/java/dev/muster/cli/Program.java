@@ -2,6 +2,7 @@
 package dev.muster.cli;
 
 import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Connector;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.Converters;
@@ -87,7 +88,21 @@ final class Program {
                 .setExpandAtFiles(false)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(this::reportInvalidCommandLine)
-                .setExecutionExceptionHandler((problem, command, parsed) -> reportFailure(problem));
+                .setExecutionExceptionHandler(
+                        (problem, command, parsed) -> reportFailure(withWayToRead(problem, command)));
+    }
+
+    /** Adds how to read without a leader, if the command can do that. */
+    private static Exception withWayToRead(Exception problem, CommandLine command) {
+        return problem instanceof CliException failure
+                        && ClusterAvailability.lacksOnlyALeader(failure)
+                        && command.getCommandSpec().findOption("--consistency") != null
+                ? new CliException(
+                        failure.exitCode(),
+                        failure.getMessage()
+                                + "; to read the last state of a node, which may be outdated, add --consistency local",
+                        failure)
+                : problem;
     }
 
     /** Reports an invalid command line. */

@@ -125,6 +125,9 @@ final class LockArgumentsTest {
                         requests.add(arguments[0]);
                         return new HeldLock();
                     }
+                    if (method.getName().equals("cluster")) {
+                        return new FakeCluster();
+                    }
                     assertThat(method.getName()).isEqualTo("close");
                     return null;
                 });

@@ -6,10 +6,19 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
 import dev.muster.client.NodeStatus;
+import dev.muster.client.UnreachablePort;
 import dev.muster.config.node.Endpoints;
+import dev.muster.host.DaemonThreads;
 import dev.muster.tls.CertificateExpiry;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
 
 /** Creates the error messages for a cluster that is unreachable or has no leader. Stateless. */
 public final class ClusterAvailability {
@@ -21,12 +30,77 @@ public final class ClusterAvailability {
         if (isUnreachable(nodes)) {
             return unreachable(settings, nodes);
         }
-        return failure.fate() == MusterException.Fate.NOT_APPLIED
-                ? new CliException(
+        if (failure.fate() != MusterException.Fate.NOT_APPLIED) {
+            return failure;
+        }
+        return noLeader(nodes)
+                .map(cause -> new CliException(
+                        ExitCode.UNREACHABLE,
+                        cause + " [UNAVAILABLE]; see with 'muster status' which nodes to start or reconnect",
+                        new NoLeader(failure)))
+                .orElseGet(() -> new CliException(
                         ExitCode.UNREACHABLE,
                         failure.detail() + " [UNAVAILABLE]: see who leads with 'muster status', then try again",
-                        failure)
-                : failure;
+                        failure));
+    }
+
+    /** Adds a missing leader to the error of a write whose outcome is unknown. The outcome stays unknown. */
+    static RuntimeException explainUnknownOutcome(MusterClient client, MusterException failure) {
+        CliException plain = ExitMapper.toCliException(failure);
+        return noLeader(client.cluster().status())
+                .<RuntimeException>map(
+                        cause -> new CliException(plain.exitCode(), plain.getMessage() + "; " + cause, failure))
+                .orElse(failure);
+    }
+
+    /**
+     * Describes nodes that answer and know no leader; empty otherwise. A node cannot know whether the others have a majority without it,
+     * so the text says only what one node sees.
+     */
+    private static Optional<String> noLeader(List<NodeAnswer<NodeStatus>> nodes) {
+        List<NodeStatus> statuses =
+                nodes.stream().flatMap(node -> node.answer().stream()).toList();
+        if (statuses.isEmpty()
+                || statuses.stream().anyMatch(status -> !status.leader().isEmpty())) {
+            return Optional.empty();
+        }
+        NodeStatus status = statuses.get(0);
+        List<String> unreachable = status.unreachablePorts().stream()
+                .map(UnreachablePort::node)
+                .distinct()
+                .sorted()
+                .toList();
+        return Optional.of(
+                unreachable.isEmpty()
+                                || 2 * unreachable.size() < status.members().size()
+                        ? "no leader is known, and an election needs a majority of the nodes"
+                        : "no leader is known: " + status.node() + " has no majority, because it cannot reach "
+                                + String.join(", ", unreachable));
+    }
+
+    /** Returns whether a command has failed although a node answers, so that a read of that node's own state would succeed. */
+    public static boolean lacksOnlyALeader(CliException failure) {
+        return failure.getCause() instanceof NoLeader;
+    }
+
+    /**
+     * Fails if the settings for TLS do not fit the cluster. Sessions, locks and streams would keep trying, so commands call this before
+     * they use one. Any other problem is left to the command, and takes at most a fifth of the timeout here.
+     */
+    public static void requireFittingTls(CommandSettings settings, MusterClient client) {
+        try {
+            CompletableFuture.runAsync(
+                            client.cluster()::members,
+                            task -> DaemonThreads.named("muster-tls-check")
+                                    .newThread(task)
+                                    .start())
+                    .completeOnTimeout(null, settings.timeout().toMillis() / 5, TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof MusterException failure && isTlsMismatch(failure)) {
+                throw failure;
+            }
+        }
     }
 
     /** Returns whether all endpoints were unreachable. */
@@ -44,17 +118,41 @@ public final class ClusterAvailability {
         }
     }
 
-    /** Returns the error for a cluster without a reachable node, with the problem of the first one. */
+    /** Returns the error for a cluster without a reachable node. A node that runs with other settings for TLS explains most. */
     private static CliException unreachable(CommandSettings settings, List<? extends NodeAnswer<?>> nodes) {
         Endpoints endpoints = settings.endpoints();
-        NodeAnswer<?> first = nodes.get(0);
+        NodeAnswer<?> shown = nodes.stream()
+                .<NodeAnswer<?>>map(node -> node)
+                .filter(ClusterAvailability::isTlsMismatch)
+                .findFirst()
+                .orElse(nodes.get(0));
         return new CliException(
                 ExitCode.UNREACHABLE,
                 "cannot reach any of " + String.join(",", endpoints.addresses()) + " (" + endpoints.origin() + "): "
                         + settings.tls()
                                 .flatMap(files -> CertificateExpiry.problem(files, Instant.now()))
-                                .orElseGet(() -> NodeProblem.of(first))
-                        + "; check that a node runs there, or name other endpoints with --endpoints HOST:PORT,...",
-                first.failure().orElse(null));
+                                .orElseGet(() -> NodeProblem.of(shown))
+                        + (isTlsMismatch(shown)
+                                ? ""
+                                : "; check that a node runs there, or name other endpoints with --endpoints HOST:PORT,..."),
+                shown.failure().orElse(null));
+    }
+
+    private static boolean isTlsMismatch(NodeAnswer<?> node) {
+        return node.failure().filter(ClusterAvailability::isTlsMismatch).isPresent();
+    }
+
+    private static boolean isTlsMismatch(MusterException failure) {
+        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(SSLHandshakeException.class::isInstance);
+    }
+
+    /** The cause of a failure while nodes answer, and none of them knows a leader. */
+    private static final class NoLeader extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        NoLeader(MusterException cause) {
+            super(cause);
+        }
     }
 }

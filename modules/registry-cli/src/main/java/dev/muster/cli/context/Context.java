@@ -159,9 +159,11 @@ public final class Context {
             try {
                 return work.apply(client);
             } catch (MusterException e) {
-                throw e.reason() == MusterException.Reason.UNAVAILABLE
-                        ? ClusterAvailability.explainUnavailable(settings, client, e)
-                        : e;
+                throw switch (e.reason()) {
+                    case UNAVAILABLE -> ClusterAvailability.explainUnavailable(settings, client, e);
+                    case UNKNOWN_OUTCOME -> ClusterAvailability.explainUnknownOutcome(client, e);
+                    default -> e;
+                };
             }
         }
     }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.events;
 
+import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.EventView;
 import dev.muster.cli.output.Output;
-import dev.muster.client.EventLog;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventStream;
+import dev.muster.client.MusterClient;
 import dev.muster.client.RegistryEvent;
 import dev.muster.host.Deadline;
 import java.time.Duration;
@@ -22,14 +23,14 @@ final class EventTailPrinter {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final Context context;
-    private final EventLog log;
+    private final MusterClient client;
     private final Output.Feed<RegistryEvent> feed;
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private long remaining;
 
-    EventTailPrinter(Context context, EventLog log) {
+    EventTailPrinter(Context context, MusterClient client) {
         this.context = context;
-        this.log = log;
+        this.client = client;
         this.feed = context.output().feed(EventView.COLUMNS, EventView::json);
     }
 
@@ -43,7 +44,10 @@ final class EventTailPrinter {
     ExitCode run(EventQuery query, long count, Duration length) {
         Deadline deadline = context.deadline(length);
         remaining = count;
-        try (EventStream stream = log.tail(query, this::print)) {
+        ClusterAvailability.requireFittingTls(context.settings(), client);
+        Deadline opening = context.deadline(context.settings().timeout());
+        boolean hasWarned = false;
+        try (EventStream stream = client.events().tail(query, this::print)) {
             var unusedEnd = stream.ended().whenComplete((nothing, failure) -> {
                 if (failure != null) {
                     finished.completeExceptionally(failure);
@@ -52,7 +56,11 @@ final class EventTailPrinter {
             var unusedStart =
                     stream.ready().thenRun(() -> context.output().talk("waiting for events; press Ctrl-C to stop"));
             while (!context.stop().await(finished, deadline.remaining(CHECK_INTERVAL)) && !deadline.isExpired()) {
-                // Wakes up at intervals to check the deadline.
+                if (!hasWarned && opening.isExpired() && !stream.ready().isDone()) {
+                    context.output()
+                            .talk("warning: no node sends events yet; still trying, see why with 'muster status'");
+                    hasWarned = true;
+                }
             }
         }
         return ExitCode.OK;

@@ -77,7 +77,7 @@ public final class EventsCommand {
             throw CliException.invalid("--count: " + count, "1 or more");
         }
         EventQuery query = options.toQuery(context.settings().namespace());
-        return context.withClient(client -> new EventTailPrinter(context, client.events())
+        return context.withClient(client -> new EventTailPrinter(context, client)
                         .run(
                                 query,
                                 count == null ? Long.MAX_VALUE : count,

@@ -6,6 +6,8 @@ import dev.muster.cli.context.Converters;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.Format;
 import dev.muster.cli.output.Output;
+import dev.muster.cli.services.ServicesCommand;
+import dev.muster.client.Consistency;
 import dev.muster.client.ServiceInstance;
 import dev.muster.sync.file.Export;
 import dev.muster.sync.reconcile.CatalogReader;
@@ -30,6 +32,13 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(names = "--owner", paramLabel = "NAME", description = "Only the instances of this owner.")
     private @Nullable String owner;
 
+    @Option(
+            names = "--consistency",
+            paramLabel = "LEVEL",
+            defaultValue = "linearizable",
+            description = ServicesCommand.CONSISTENCY_HELP)
+    private Consistency consistency = Consistency.LINEARIZABLE;
+
     public ExportCommand(Context context) {
         this.context = context;
     }
@@ -41,11 +50,14 @@ public final class ExportCommand implements Callable<Integer> {
         // An owner spans all namespaces, and so does apply --prune.
         String namespace = owner == null ? context.settings().namespace() : context.namespaceOption();
         Export export = context.callWithClient(client -> new Export(
-                new CatalogReader(client).instances(namespace).filter(selected),
+                new CatalogReader(client, consistency).instances(namespace).filter(selected),
                 line -> output.talk("warning: " + line)));
         if (!namespace.isEmpty() && !export.isEmpty()) {
             output.talk("note: this is only the namespace " + namespace
                     + "; 'apply --prune' of it removes what its owners have in other namespaces");
+        }
+        if (!consistency.equals(Consistency.LINEARIZABLE)) {
+            output.talk("note: this may lack the latest changes, which an apply of it would undo");
         }
         if (context.settings().format() == Format.JSON) {
             output.document(Map.of(Export.DOCUMENTS, export.documents()));

@@ -6,12 +6,15 @@ import dev.muster.cli.context.Converters.Target;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.ExplanationView;
 import dev.muster.cli.output.Output;
+import dev.muster.client.Consistency;
+import dev.muster.client.Explanation;
 import dev.muster.client.Explanations;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code muster explain}: explains why a lookup returns an instance or omits it. */
@@ -26,6 +29,13 @@ public final class ExplainCommand implements Callable<Integer> {
     @Parameters(paramLabel = "SERVICE[/ID]", description = "The service, or one instance of it.")
     private Target target = new Target("", "");
 
+    @Option(
+            names = "--consistency",
+            paramLabel = "LEVEL",
+            defaultValue = "linearizable",
+            description = ServicesCommand.CONSISTENCY_HELP)
+    private Consistency consistency = Consistency.LINEARIZABLE;
+
     public ExplainCommand(Context context) {
         this.context = context;
     }
@@ -37,8 +47,10 @@ public final class ExplainCommand implements Callable<Integer> {
 
     private ExitCode show(MusterClient client) {
         String namespace = context.settings().namespaceOrDefault();
-        LookupQuery query =
-                LookupQuery.of(target.service()).namespace(namespace).id(target.id());
+        LookupQuery query = LookupQuery.of(target.service())
+                .namespace(namespace)
+                .id(target.id())
+                .consistency(consistency);
         Explanations explanations = explain(client, query);
         Output output = context.output();
         output.list(
@@ -47,6 +59,11 @@ public final class ExplainCommand implements Callable<Integer> {
                 () -> ExplanationView.document(namespace, target.service(), explanations));
         if (explanations.instances().isEmpty()) {
             output.talk("no instance of " + namespace + "/" + target.service() + " occurs in the retained events");
+        }
+        if (output.isTable()
+                && explanations.instances().stream()
+                        .allMatch(each -> each.reason() == Explanation.Reason.NEVER_REGISTERED)) {
+            SimilarServices.suggest(client, namespace, target.service()).ifPresent(output::talk);
         }
         return ExitCode.OK;
     }

@@ -2,6 +2,7 @@
 package dev.muster.cli.services;
 
 import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.Output;
@@ -46,6 +47,7 @@ final class HeldRegistration {
     ExitCode run(ServiceInstance instance) {
         InstanceKey key = InstanceKey.of(context.settings().namespaceOrDefault(), instance.service(), instance.id());
         CompletableFuture<State> end = new CompletableFuture<>();
+        ClusterAvailability.requireFittingTls(context.settings(), client);
         boolean confirmed;
         try (Registration registration = client.register(instance)) {
             printRegistered(key, registration.incarnation());

@@ -70,6 +70,10 @@ public final class MaintenanceCommand {
                                 + (scope.host().isEmpty()
                                         ? "'muster services ls'"
                                         : "'muster hosts ls', since a name does not cover its addresses"));
+                if (scope.host().isEmpty()) {
+                    SimilarServices.suggest(client, context.settings().namespaceOrDefault(), scope.service())
+                            .ifPresent(context.output()::talk);
+                }
             }
         });
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.services;
 
+import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.ChangeView;
@@ -54,11 +55,16 @@ final class ServiceWatchPrinter {
     ExitCode run(String service, long count, Duration length) {
         Deadline deadline = context.deadline(length);
         Budget budget = new Budget(count);
+        ClusterAvailability.requireFittingTls(context.settings(), client);
         try (ServiceView view = client.view(service)) {
             ServiceSnapshot first = view.snapshot();
             output.talk("watching " + context.settings().namespaceOrDefault() + "/" + service + ": "
                     + first.all().size() + " listed at revision "
                     + Long.toUnsignedString(first.position().revision()) + "; press Ctrl-C to stop");
+            if (first.all().isEmpty() && output.isTable()) {
+                SimilarServices.suggest(client, context.settings().namespaceOrDefault(), service)
+                        .ifPresent(output::talk);
+            }
             Subscription subscription = view.onChange(list -> print(list, budget));
             while (!context.stop().await(finished, deadline.remaining(CHECK_INTERVAL)) && !deadline.isExpired()) {
                 reportStaleness(view.age());

@@ -28,6 +28,7 @@ import dev.muster.config.DurationText;
 import dev.muster.host.StopSignal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Parameters;
         addMethodSubcommands = false,
         header = "Reads and changes the list of services and their instances.")
 public final class ServicesCommand {
-    static final String CONSISTENCY_HELP =
+    public static final String CONSISTENCY_HELP =
             "How fresh the answer must be: linearizable, bounded=DURATION, or local: the state of the "
                     + "node that answers. Default: linearizable";
     private static final String SELECTOR_HELP =
@@ -280,12 +281,19 @@ public final class ServicesCommand {
         boolean byId = !target.id().isEmpty();
         LookupResult result = client.lookup(query);
         String namespace = context.settings().namespaceOrDefault();
+        Optional<String> similar = !result.known()
+                        && query.moment().isEmpty()
+                        && (byId || context.output().isTable())
+                ? SimilarServices.suggest(client, namespace, target.service())
+                : Optional.empty();
         if (byId && result.instances().isEmpty()) {
             throw new CliException(
                     ExitCode.REFUSED,
                     namespace + "/" + target.service() + "/" + target.id()
-                            + " is not registered: see with 'muster services get " + target.service()
-                            + " --all' which ones are");
+                            + " is not registered: "
+                            + similar.map(question -> "the service has no instances; " + question)
+                                    .orElse("see with 'muster services get " + target.service()
+                                            + " --all' which ones are"));
         }
         Output output = context.output();
         output.list(
@@ -294,6 +302,7 @@ public final class ServicesCommand {
                 () -> InstanceView.document(namespace, target.service(), result));
         if (output.isTable()) {
             explain(output, namespace + "/" + target.service(), result);
+            similar.ifPresent(output::talk);
             if (!query.selector().isEmpty()
                     && result.known()
                     && result.instances().isEmpty()

@@ -190,6 +190,7 @@ final class ServicesReadTest {
 
     @Test
     void askedForMoreThanServesAndLessThanFresh() {
+        found(ordersOne());
         shell.run("services", "get", "orders");
         shell.run("services", "get", "orders", "--all", "--consistency", "local");
         shell.run("services", "get", "orders", "--consistency", "bounded=5s");

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
- * Reads the instances of many services, whatever their status is. Each read is linearizable, the whole is not atomic. Thread-safe.
+ * Reads the instances of many services, whatever their status is. The whole is not atomic. Thread-safe.
  *
  * <p>An instance in maintenance has the status that the maintenance hides. A writer that sent {@code DRAINING} back would drain the
  * instance for good if the maintenance ended between read and write.
@@ -25,9 +25,16 @@ public final class CatalogReader {
     private static final int MAX_LOOKUPS_IN_FLIGHT = 8;
 
     private final MusterClient client;
+    private final Consistency consistency;
 
+    /** Creates a reader whose reads are linearizable. */
     public CatalogReader(MusterClient client) {
+        this(client, Consistency.LINEARIZABLE);
+    }
+
+    public CatalogReader(MusterClient client, Consistency consistency) {
         this.client = client;
+        this.consistency = consistency;
     }
 
     /**
@@ -42,7 +49,7 @@ public final class CatalogReader {
 
     /** Returns the services outside of {@link Reserved} namespaces. {@code namespace} is empty for all. */
     public Stream<ServiceName> services(String namespace) {
-        return client.services(namespace, Consistency.LINEARIZABLE)
+        return client.services(namespace, consistency)
                 .filter(service -> !Reserved.isNamespace(service.namespace()))
                 .map(service -> new ServiceName(service.namespace(), service.service()));
     }
@@ -67,7 +74,7 @@ public final class CatalogReader {
     private Stream<ServiceInstance> lookUp(List<LookupQuery> queries) {
         return Lists.partition(queries, MAX_LOOKUPS_IN_FLIGHT).stream().flatMap(group -> {
             List<CompletableFuture<LookupResult>> answers = group.stream()
-                    .map(query -> client.lookupAsync(query.withNotServing()))
+                    .map(query -> client.lookupAsync(query.withNotServing().consistency(consistency)))
                     .toList();
             return answers.stream()
                     .flatMap(answer -> join(answer).instances().stream())

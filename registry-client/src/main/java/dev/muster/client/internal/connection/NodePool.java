@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -45,6 +46,7 @@ public final class NodePool {
     private final EventLoop loop;
     private final RandomGenerator random;
     private final Runnable refreshMembers;
+    private final TlsMismatch tlsMismatch;
     private final Map<String, OpenChannel> openChannels = new HashMap<>();
     private final List<ManagedChannel> closingChannels = new ArrayList<>();
     private final Map<String, Long> avoidedUntil = new HashMap<>();
@@ -91,6 +93,7 @@ public final class NodePool {
         this.random = random;
         this.refreshMembers = refreshMembers;
         this.addresses = this.endpoints;
+        this.tlsMismatch = new TlsMismatch(this.endpoints);
         this.firstHome = endpoints.get(random.nextInt(endpoints.size()));
         this.direction = random.nextInt(2) == 0 ? 1 : -1;
         this.home = firstHome;
@@ -150,6 +153,7 @@ public final class NodePool {
 
     /** Records that the node has answered a call on its current channel. */
     void answered(String address) {
+        tlsMismatch.answered();
         OpenChannel open = openChannels.get(address);
         if (open != null) {
             open.aliveNanos = loop.nanoTime();
@@ -209,8 +213,14 @@ public final class NodePool {
         addresses.stream().filter(address -> !members.contains(address)).forEach(this::remove);
     }
 
+    /** Returns the error for calls while there is a {@link TlsMismatch}. */
+    Optional<MusterException> tlsMismatch() {
+        return tlsMismatch.failure();
+    }
+
     /** Records that the connection to a node failed, and selects another one. */
     public void connectionFailed(String address, CallFailure failure) {
+        tlsMismatch.connectionFailed(address, failure);
         avoid(address);
         if (!failure.delivered() || !isAlive(address)) {
             closeChannel(address);

@@ -126,9 +126,17 @@ public final class UnaryCalls {
             return CompletableFuture.completedFuture(null);
         }
         if (probe.isDone()) {
-            probe = hedge(loop.nanoTime() + timeout.toNanos() / 2, UnaryCalls::askForStatus);
+            probe = hedge(loop.nanoTime() + timeout.toNanos() / 2, this::askUnlessTlsMismatch);
         }
         return probe;
+    }
+
+    /** With a {@link TlsMismatch} there is no node to find, and the write reports why. */
+    private CompletableFuture<StatusResponse> askUnlessTlsMismatch(Node node) {
+        return askForStatus(node)
+                .exceptionallyCompose(failure -> nodePool.tlsMismatch().isPresent()
+                        ? CompletableFuture.completedFuture(StatusResponse.getDefaultInstance())
+                        : CompletableFuture.failedFuture(failure));
     }
 
     static CompletableFuture<StatusResponse> askForStatus(Node node) {
@@ -424,6 +432,11 @@ public final class UnaryCalls {
                 unreachable.add(address);
                 guard.connectionFailed(address);
                 nodePool.connectionFailed(address, failure);
+            }
+            Optional<MusterException> mismatch = nodePool.tlsMismatch();
+            if (mismatch.isPresent() && fixedAddress == null && !failure.delivered()) {
+                answer.completeExceptionally(mismatch.get());
+                return;
             }
             Duration pause = pause(failure);
             boolean retry = fixedAddress == null

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Recognizes a client whose settings for TLS do not fit the cluster, so that its calls need not wait for their timeout. That is a
+ * client to which no node has ever answered, that has failed to connect to each endpoint, and to one because of TLS. After the first
+ * answer, such failures may pass, for example while nodes get new certificates. Confined to the event loop.
+ */
+final class TlsMismatch {
+    private final List<String> endpoints;
+    private final Map<String, CallFailure> unconnected = new HashMap<>();
+    private boolean hasAnswer;
+
+    TlsMismatch(List<String> endpoints) {
+        this.endpoints = endpoints;
+    }
+
+    void answered() {
+        hasAnswer = true;
+        unconnected.clear();
+    }
+
+    void connectionFailed(String address, CallFailure failure) {
+        if (failure.delivered()) {
+            unconnected.remove(address);
+        } else if (!hasAnswer && endpoints.contains(address)) {
+            unconnected.put(address, failure);
+        }
+    }
+
+    /** Returns the error for a call that was not sent; empty unless there is a mismatch. */
+    Optional<MusterException> failure() {
+        if (unconnected.size() < endpoints.size()) {
+            return Optional.empty();
+        }
+        return unconnected.entrySet().stream()
+                .filter(node -> node.getValue().cause() != null)
+                .min(Map.Entry.comparingByKey())
+                .map(node -> node.getValue().exception(node.getKey()));
+    }
+}
