@@ -47,8 +47,7 @@ public final class CheckCensus {
     /** Returns a sentence for each reason why checks do not run, or why their results wait. They name no services, because the status of a node is public. */
     public synchronized List<String> warnings() {
         Map<CheckState, List<String>> groups = groupsByState();
-        List<String> waiting =
-                checks.values().stream().filter(Known::waits).map(Known::group).toList();
+        List<String> waiting = waitingGroups();
         return Stream.of(
                         warning(
                                 groups.getOrDefault(CheckState.UNATTENDED, List.of()),
@@ -66,6 +65,17 @@ public final class CheckCensus {
                                 "fail, but their instances stay up",
                                 "most hosts of a checker fell silent together, so it waits for up to 60 s; examine those hosts, and the network of the checker"))
                 .flatMap(each -> each)
+                .toList();
+    }
+
+    /** A result waits only as long as a checker is responsible for it. */
+    private List<String> waitingGroups() {
+        RunningCheckers checkers = new RunningCheckers(newest.get());
+        return checks.entrySet().stream()
+                .filter(check -> check.getValue().waits()
+                        && checkers.cover(
+                                check.getValue().group(), check.getKey().service()))
+                .map(check -> check.getValue().group())
                 .toList();
     }
 

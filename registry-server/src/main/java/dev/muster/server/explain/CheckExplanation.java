@@ -3,6 +3,7 @@ package dev.muster.server.explain;
 
 import dev.muster.bridge.RunningCheckers;
 import dev.muster.config.check.Check;
+import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
 import dev.muster.config.check.InvalidCheckException;
 import dev.muster.core.name.InstanceName;
@@ -24,18 +25,28 @@ record CheckExplanation(RunningCheckers checkers) {
         Optional<CheckResult> result = CheckResult.in(instance.getMetadataMap());
         String group = Check.groupOf(declaration);
         if (!explanation.getRegistered()) {
-            result.ifPresent(last -> text.add("the last result of its check was: " + last.text()));
+            result.ifPresent(last -> text.add(
+                    "the last result of its check was: " + last.withoutWait().text()));
         } else if (instance.getLease() != 0) {
             text.add("nobody runs its check, because it has a lease");
         } else {
+            boolean isRun =
+                    checkers.cover(group, InstanceName.of(instance.getKey()).service());
             fault(declaration, instance)
-                    .or(() -> result.map(CheckResult::sentence))
+                    .or(() -> result.map(found -> ofValidCheck(isRun ? found : found.withoutWait())))
                     .ifPresent(text::add);
-            if (!checkers.cover(group, InstanceName.of(instance.getKey()).service())) {
+            if (!isRun) {
                 text.add("no checker of the group " + group + " runs its check, so its status stays as it is");
             }
         }
         return explanation.toBuilder().setExplanation(text.toString()).build();
+    }
+
+    private static String ofValidCheck(CheckResult result) {
+        return result.problem().equals(CheckProblem.INVALID)
+                ? result.sentence() + ", because the checker " + result.seenBy()
+                        + " does not know a key of it: upgrade that checker"
+                : result.sentence();
     }
 
     /** The result of a checker says only that a check is invalid, and not why. */

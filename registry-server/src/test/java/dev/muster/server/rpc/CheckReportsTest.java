@@ -123,10 +123,24 @@ final class CheckReportsTest {
                 .asString()
                 .startsWith("2 health checks fail, but their instances stay up (group default): most hosts");
 
+        deregister("muster/checker.default/alpha");
+
+        assertThat(explain(lookup("a"))).contains("(timeout, seen by alpha);").endsWith(UNATTENDED);
+        assertThat(census.warnings()).singleElement().asString().contains("no checker is responsible");
+
+        register("muster/checker.default/alpha", Status.STATUS_UP, 0, Map.of());
         checked("a", Status.STATUS_DOWN, TIMEOUT);
         checked("b", Status.STATUS_UP, TIMEOUT.waiting().overruled("beta"));
 
         assertThat(census.warnings()).isEmpty();
+    }
+
+    @Test
+    void validCheckThatACheckerCallsInvalidNeedsANewerChecker() {
+        register("muster/checker.default/alpha", Status.STATUS_UP, 0, Map.of());
+        checked("a", Status.STATUS_UP, CheckResult.of(CheckProblem.INVALID, "alpha"));
+
+        assertThat(explain(lookup("a"))).endsWith("the checker alpha does not know a key of it: upgrade that checker");
     }
 
     @Test

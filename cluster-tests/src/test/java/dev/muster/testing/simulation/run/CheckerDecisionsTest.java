@@ -273,6 +273,29 @@ final class CheckerDecisionsTest {
     }
 
     @Test
+    void partitionedSoleCheckerSetsNoInstanceDownInEachEpisode() {
+        start(100, "", "beta");
+        for (int episode = 0; episode < 2; episode++) {
+            site.blind.add("beta");
+            pass(30 + 20 * episode);
+            assertThat(waiting(100)).isEqualTo(100);
+            site.blind.clear();
+            pass(22);
+        }
+        assertThat(count(100, "down")).isZero();
+    }
+
+    @Test
+    void silenceOfAThirdOfTheHostsDoesNotWait() {
+        start(90, "", "beta");
+        failAll(30, CheckProblem.TIMEOUT);
+
+        pass(PROMISED_SECONDS);
+
+        assertThat(count(90, "down")).isEqualTo(30);
+    }
+
+    @Test
     void secondCheckerOverrulesResultsThatWait() {
         start(40, "", "beta", "alpha");
         site.blind.add("beta");

@@ -19,7 +19,7 @@ final class CheckReader {
     private static final Pattern SERVICE = Pattern.compile("[ -~]{0,127}");
     /** Empty, or labels of DNS. The last label is no number, so an address does not match. */
     private static final Pattern SERVER_NAME =
-            Pattern.compile("(?:(?=.{1,253}$)(?:[\\w-]{1,63}\\.)*(?![0-9]+$)[\\w-]{1,63})?");
+            Pattern.compile("(?:(?=.{1,253}$)(?:[\\w-]{1,63}\\.)*(?![0-9]+\\.?$)[\\w-]{1,63}\\.?)?");
 
     private static final Pattern THRESHOLD = Pattern.compile("([0-9]{1,2})(?: +of +([0-9]{1,2}))?");
 

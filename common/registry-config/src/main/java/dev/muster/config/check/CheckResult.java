@@ -62,6 +62,11 @@ public record CheckResult(CheckProblem problem, String seenBy, String confirmedB
         return new CheckResult(problem, seenBy, "", "", true);
     }
 
+    /** Returns this result as it stands when no checker is left to end its wait. */
+    public CheckResult withoutWait() {
+        return new CheckResult(problem, seenBy, confirmedBy, reachedBy, false);
+    }
+
     /** Returns the entry of the metadata. */
     public String toJson() {
         Map<String, String> fields = new LinkedHashMap<>();

@@ -83,9 +83,7 @@ final class CheckFindings {
         String problem = instance.key() + ": " + result.sentence();
         if (result.problem().isNotRun()) {
             return Finding.warning(
-                    SUBJECT,
-                    problem,
-                    "correct the check as 'muster explain' says, or add its address to --allow of the checkers");
+                    SUBJECT, problem, "do what 'muster explain' says, or add its address to --allow of the checkers");
         }
         if (result.waits()) {
             return Finding.warning(

@@ -38,6 +38,7 @@ final class CheckCycle implements Runnable {
     private @Nullable CheckProblem logged;
 
     private long askedSince;
+    private long failingSince;
     /** Whether a probe or a write is under way. */
     private boolean isBusy;
     /** Whether another probe has become due meanwhile. */
@@ -218,21 +219,20 @@ final class CheckCycle implements Runnable {
 
     private void decide(ProbeTarget probed, long now) {
         String host = probed.endpoint().host();
-        if (evidence.problem().filter(CheckProblem::isSilence).isEmpty()) {
-            context.guard().answered(host);
+        if (evidence.problem()
+                .map(problem -> !problem.isSilence() && !problem.isNotRun())
+                .orElse(true)) {
+            context.guard().answered(host, now);
         } else if (roles.isFirst() && evidence.failuresInARow() == 1 && listed.status() == InstanceStatus.UP) {
             context.guard().fellSilent(host, now);
         }
+        if (evidence.failuresInARow() == 1) {
+            failingSince = now;
+        }
+        long heldUntil = context.guard().holds(host, now) ? failingSince + SilenceGuard.HOLD_MILLIS : 0;
         long asked = Math.max(askedSince, context.membership().since());
-        Decision decision = new CheckEvaluation(
-                        probed.check(),
-                        listed,
-                        roles,
-                        evidence,
-                        asked,
-                        context.guard().heldUntil(host),
-                        now)
-                .decide();
+        Decision decision =
+                new CheckEvaluation(probed.check(), listed, roles, evidence, asked, heldUntil, now).decide();
         probeBy(decision.probeBy());
         decision.change().ifPresent(this::write);
     }

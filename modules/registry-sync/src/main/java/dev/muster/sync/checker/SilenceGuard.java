@@ -13,16 +13,21 @@ import java.util.Optional;
  * sets them down. The wait ends by itself, and for one host with anything from it, also a refusal. Not thread-safe.
  */
 final class SilenceGuard {
+    static final long HOLD_MILLIS = 60_000;
+
     private static final int MIN_HOSTS = 4;
-    private static final long WINDOW_MILLIS = 30_000;
-    private static final long HOLD_MILLIS = 60_000;
+    /** Timeouts come in batches, so a short time without an answer means nothing. */
+    private static final long NO_ANSWER_MILLIS = 1_000;
 
     /** Once for each check of which this is the first checker. */
     private final Multiset<String> hosts = HashMultiset.create();
-    /** When each host fell silent, the earliest first. */
+    /** When each host fell silent, the earliest first. A host counts for {@link #HOLD_MILLIS}. */
     private final Map<String, Long> silent = new LinkedHashMap<>();
 
-    private long holdEnd;
+    /** Probes are spread over their interval, so the first results of a partition are due before most hosts have been probed. */
+    private int silentSinceLastAnswer;
+
+    private long lastAnswer;
 
     void add(String host) {
         hosts.add(host);
@@ -35,38 +40,39 @@ final class SilenceGuard {
         }
     }
 
-    void answered(String host) {
+    void answered(String host, long now) {
         silent.remove(host);
+        silentSinceLastAnswer = 0;
+        lastAnswer = now;
     }
 
     /** Records the first silence of an instance that is up. */
     void fellSilent(String host, long now) {
-        if (now >= holdEnd) {
-            long oldest = Math.max(holdEnd, now - WINDOW_MILLIS);
-            for (Iterator<Long> times = silent.values().iterator(); times.hasNext() && times.next() < oldest; ) {
-                times.remove();
-            }
-        }
-        silent.putIfAbsent(host, now);
-        if (now >= holdEnd && areMostSilent()) {
-            holdEnd = now + HOLD_MILLIS;
+        if (silent.putIfAbsent(host, now) == null) {
+            silentSinceLastAnswer++;
         }
     }
 
-    /** Returns the end of the wait for this host; a past time if there is none. */
-    long heldUntil(String host) {
-        return silent.containsKey(host) && areMostSilent() ? holdEnd : 0;
+    /** Whether the silence of this host changes no status yet. */
+    boolean holds(String host, long now) {
+        return suspectsPartition(now) && silent.containsKey(host);
     }
 
     Optional<String> problem(long now) {
-        return now < holdEnd && areMostSilent()
+        return suspectsPartition(now)
                 ? Optional.of(
                         "most hosts have fallen silent together; their results wait for 60 s; look at the network of this host")
                 : Optional.empty();
     }
 
-    private boolean areMostSilent() {
+    private boolean suspectsPartition(long now) {
+        for (Iterator<Long> times = silent.values().iterator();
+                times.hasNext() && times.next() <= now - HOLD_MILLIS; ) {
+            times.remove();
+        }
         int all = hosts.elementSet().size();
-        return all >= MIN_HOSTS && 2 * silent.size() > all;
+        boolean nobodyAnswers =
+                now - lastAnswer >= NO_ANSWER_MILLIS && Math.min(silent.size(), silentSinceLastAnswer) >= MIN_HOSTS;
+        return all >= MIN_HOSTS && (2 * silent.size() > all || nobodyAnswers);
     }
 }

@@ -66,7 +66,7 @@ record PostedProbe(Check check, Endpoint endpoint) {
                 || posted.isTrue("TCPUseTLS")) {
             throw Rejection.of(
                     Reason.REASON_INVALID,
-                    "checkers do not support Header, Body, TLSServerName, TCPUseTLS, or another Method than GET; remove that from the check, or use a check with a TTL");
+                    "checks in a registration do not support Header, Body, TLSServerName, TCPUseTLS, or another Method than GET; remove that from the check, or use a check with a TTL");
         }
     }
 
