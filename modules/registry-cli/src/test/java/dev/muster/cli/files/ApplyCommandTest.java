@@ -218,6 +218,31 @@ final class ApplyCommandTest {
     }
 
     @Test
+    void bookkeepingOfAMountedConfigMapIsNoSkippedEntry() throws IOException {
+        declare(item("a", ""));
+        Path version = Files.createDirectory(folder.resolve("..2026_01_01"));
+        Path file = write(owner);
+        Files.move(file, version.resolve(file.getFileName()));
+        Path data = Files.createSymbolicLink(folder.resolve("..data"), version.getFileName());
+        Files.createSymbolicLink(file, data.resolve(file.getFileName()));
+
+        assertThat(apply(folder, "--prune").talk()).contains("1 removed").doesNotContain("skipped");
+    }
+
+    @Test
+    void removalOfAPassingCheckOrOfAllThatServesIsAWarning() throws IOException {
+        declare(item("a", CHECK));
+        registry.client.writeDirect(
+                Change.update(listed().get(0).key(), InstanceUpdate.none().status(InstanceStatus.UP)));
+
+        assertThat(apply(write(owner, item("a", "")), "--prune").talk())
+                .contains("/db/a: this removes its check", "1 changed");
+        assertThat(apply(write(owner, item("b", CHECK)), "--prune", "--keep-services")
+                        .talk())
+                .contains("/db: this removes all instances that are up", "1 removed");
+    }
+
+    @Test
     void entryThatIsGivenByItselfIsNotSkipped() throws IOException {
         Path inner = Files.createDirectory(folder.resolve("inner"));
         Files.move(write(owner, item("a", "")), inner.resolve("a.yaml"));
@@ -282,7 +307,7 @@ final class ApplyCommandTest {
         assertThat(run.exitCode()).isZero();
         assertThat(run.talk())
                 .contains("/db/a: this removes a check that has not passed yet")
-                .doesNotContain("/db/b");
+                .doesNotContain("/db/b: this removes a check that has not passed");
     }
 
     @Test

@@ -36,6 +36,9 @@ public final class InstanceFiles {
     private static final Pattern FILE_NAME =
             Pattern.compile("[^.].*\\.(ya?ml|json)(\\.txt)?", Pattern.CASE_INSENSITIVE);
 
+    /** Kubernetes keeps the files of a mounted ConfigMap in such entries, and has a link for each file beside them. */
+    private static final String VOLUME_BOOKKEEPING = "..";
+
     private final String callersNamespace;
     private final Set<Owner> owners = new HashSet<>();
     private final List<Declaration> declarations = new ArrayList<>();
@@ -106,6 +109,7 @@ public final class InstanceFiles {
     public List<String> skipped() {
         return passedOver.stream()
                 .filter(entry -> !visited.contains(identity(entry)))
+                .filter(entry -> !String.valueOf(entry.getFileName()).startsWith(VOLUME_BOOKKEEPING))
                 .map(entry -> "skipped " + entry + ": " + reasonToSkip(entry))
                 .distinct()
                 .toList();

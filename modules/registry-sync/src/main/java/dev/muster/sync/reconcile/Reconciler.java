@@ -108,6 +108,7 @@ public final class Reconciler {
             if (each != null) {
                 missing.remove(each.key());
                 ServiceInstance after = each.over(ZeroWeight.decode(before)).listing(before.listing());
+                guard.keeps(after);
                 obstacle(before, after).ifPresent(text -> conflicts.put(each.key(), each.key() + ": " + text));
                 if (!after.equals(before) || changesLease(before)) {
                     changes.put(each.key(), Step.replace(before, after, !needsRegistration(before, after)));
@@ -118,17 +119,21 @@ public final class Reconciler {
             } else {
                 removals.add(Step.remove(before));
                 if (prunes()) {
-                    guard.removes(owner.get(), before.key());
+                    guard.removes(owner.get(), before);
                 }
             }
+        }
+
+        private Step add(ServiceInstance fresh) {
+            guard.keeps(fresh);
+            return Step.add(fresh);
         }
 
         Plan plan() {
             List<Step> steps = new ArrayList<>();
             List<String> obstacles = new ArrayList<>();
             wanted.forEach((key, each) -> {
-                guard.keeps(key);
-                Step step = missing.contains(key) ? Step.add(each.fresh()) : changes.get(key);
+                Step step = missing.contains(key) ? add(each.fresh()) : changes.get(key);
                 Optional.ofNullable(step).ifPresent(steps::add);
                 Optional.ofNullable(conflicts.get(key)).ifPresent(obstacles::add);
             });

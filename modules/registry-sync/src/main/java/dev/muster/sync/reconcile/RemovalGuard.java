@@ -33,6 +33,8 @@ final class RemovalGuard {
     private final Multiset<Owner> removedOfOwner = LinkedHashMultiset.create();
     private final Multiset<ServiceName> removedOfService = LinkedHashMultiset.create();
     private final Set<ServiceName> remaining = new HashSet<>();
+    private final Set<ServiceName> losingServers = new HashSet<>();
+    private final Set<ServiceName> served = new HashSet<>();
     private final Findings findings = new Findings(new ArrayList<>(), new ArrayList<>());
 
     RemovalGuard(Set<Mode> modes) {
@@ -47,20 +49,26 @@ final class RemovalGuard {
     /** Takes a listed instance of somebody else. A copy from another site does not replace the own instances of a service. */
     void ignores(ServiceInstance foreign) {
         if (Mirrors.origin(foreign.metadata()).isEmpty()) {
-            keeps(foreign.key());
+            keeps(foreign);
         }
     }
 
-    /** Takes an instance that is listed after the run. */
-    void keeps(InstanceKey key) {
+    /** Takes an instance as it is listed after the run. */
+    void keeps(ServiceInstance after) {
         if (modes.contains(Mode.PRUNE)) {
-            remaining.add(serviceOf(key));
+            remaining.add(serviceOf(after.key()));
+            if (after.status() == InstanceStatus.UP) {
+                served.add(serviceOf(after.key()));
+            }
         }
     }
 
-    void removes(Owner owner, InstanceKey key) {
+    void removes(Owner owner, ServiceInstance before) {
         removedOfOwner.add(owner);
-        removedOfService.add(serviceOf(key));
+        removedOfService.add(serviceOf(before.key()));
+        if (before.status() == InstanceStatus.UP) {
+            losingServers.add(serviceOf(before.key()));
+        }
     }
 
     void changes(ServiceInstance before, ServiceInstance after) {
@@ -81,6 +89,8 @@ final class RemovalGuard {
         } else if (before.status() == InstanceStatus.STARTING) {
             findings.warnings()
                     .add(before.key() + ": this removes a check that has not passed yet, so the instance is up");
+        } else {
+            findings.warnings().add(before.key() + ": this removes its check, so it stays listed if it fails");
         }
     }
 
@@ -102,6 +112,9 @@ final class RemovalGuard {
 
     private void judgeService(ServiceName service, int removed) {
         if (remaining.contains(service)) {
+            if (losingServers.contains(service) && !served.contains(service)) {
+                findings.warnings().add(service + ": this removes all instances that are up; no other one is up yet");
+            }
             return;
         }
         String removal = service + ": this removes the service, with its "
