@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Cluster } from 'node:cluster';
 import type { EventEmitter } from 'node:events';
+import type { Server } from 'node:net';
 
 /** The access of a process to the registry. It connects when it is used. All times are in milliseconds. */
 export class Client implements AsyncDisposable {
@@ -8,6 +10,14 @@ export class Client implements AsyncDisposable {
   register(instance: InstanceInit, options?: RegistrationOptions & Abortable): Promise<Registration>;
   /** Like `register`, but returns at once and keeps trying, so that a service can start without the registry. */
   announce(instance: InstanceInit, options?: RegistrationOptions): Registration;
+  /**
+   * Registers the instance when the server listens. At SIGTERM or SIGINT it drains the instance, closes the server, and
+   * resolves. It does the same, and rejects, after `FENCED` or an abort.
+   *
+   * The primary of `node:cluster` passes `cluster`, and its workers pass their server without an instance. A worker that
+   * passes an instance, as under a process manager, adds its pid to the id.
+   */
+  serve(server: Server | Cluster, instance?: InstanceInit, options?: RegistrationOptions & Abortable): Promise<void>;
   /** Follows a service. Keep the view for the life of the process. */
   view(service: string): View;
   /** Asks for the serving instances. The answer includes every write that was confirmed before. */

@@ -9,6 +9,7 @@ import { Lock } from './lock.js';
 import { DEFAULT_LOGGER, harmless } from './logger.js';
 import { Node } from './node.js';
 import { Registration } from './registration.js';
+import { serve } from './serve.js';
 import { Task } from './task.js';
 import { Transport, path } from './transport.js';
 import { View } from './view.js';
@@ -65,6 +66,11 @@ export class Client {
     checkKeys('options', options, ['ttl', 'drain']);
     const task = this.#newTask(`registration of ${instance.service}/${instance.id}`);
     return this.#own(task, new Registration(task, this.#namespace, instance, options));
+  }
+
+  /** @type {api.Client['serve']} */
+  serve(server, instance, options) {
+    return serve(this, server, instance, options);
   }
 
   /** @type {api.Client['view']} */

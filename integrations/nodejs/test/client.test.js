@@ -299,6 +299,28 @@ test('blocks that are longer than the patience with a node do not prevent a conn
   assert.deepEqual(instances, []);
 });
 
+test('a server is listed only while it listens, and an abort ends it', async (t) => {
+  const { client, name } = open(t);
+  const instance = { service: name, id: 'a', endpoints };
+  const listeners = process.listenerCount('SIGTERM');
+  const controller = new AbortController();
+  const server = createServer();
+  const served = client.serve(server, instance, { drain: 0, signal: controller.signal });
+  assert.deepEqual(await client.lookup(name), []);
+  server.listen(0, '127.0.0.1');
+  await until(async () => (await client.lookup(name)).length);
+  const taken = createServer().listen(server.address().port, '127.0.0.1');
+  await assert.rejects(client.serve(taken, instance), { code: 'EADDRINUSE' });
+
+  controller.abort();
+
+  await assert.rejects(served, { name: 'AbortError' });
+  assert.deepEqual([server.listening, await client.lookup(name), process.listenerCount('SIGTERM')], [false, [], listeners]);
+  await assert.rejects(client.serve(server), /instance: missing/);
+  await assert.rejects(client.serve(() => {}, instance), /server: wrong type/);
+  await assert.rejects(client.serve(server, { ...instance, weight: 0 }), /weight: 0/);
+});
+
 test('a logger that throws ends nothing', async (t) => {
   const fail = () => assert.fail('planned');
   const { client, name } = open(t, { logger: { debug: fail, info: fail, warn: fail } });

@@ -104,6 +104,16 @@ class ShortageTest(ProgramTest):
         """)
 
 
+class BlockTest(ProgramTest):
+    def test_lock_outlasts_a_series_of_calls_that_keep_the_gil(self):
+        self.run_program("""
+            import ctypes
+            with client.lock(name, ttl=3):
+                for _ in range(15):
+                    ctypes.PyDLL(None).usleep(200_000)
+        """)
+
+
 class SignalTest(ProgramTest):
     def test_handler_closes_while_the_program_logs(self):
         self.run_program("""

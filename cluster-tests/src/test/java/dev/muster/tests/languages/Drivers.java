@@ -4,7 +4,6 @@ package dev.muster.tests.languages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.nio.file.Path;
@@ -73,7 +72,7 @@ final class Drivers {
     private static String[] command(String language) {
         return switch (language) {
             case "python" -> new String[] {Program.python(), SOURCES + "/driver.py"};
-            case "nodejs" -> new String[] {Programs.find("node").toString(), SOURCES + "/driver.mjs"};
+            case "nodejs" -> new String[] {Program.node(), SOURCES + "/driver.mjs"};
             default ->
                 new String[] {Program.JAVA, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", JavaDriver.class.getName()};
         };

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.KeyspaceSpec;
+import dev.muster.client.Keyspaces;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.support.Seeds;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the tests of the packages for Python and Node.js, and installs them as users do. Needs no network. */
 @ClusterTest(embedded = true, nodes = 1)
@@ -49,15 +52,18 @@ final class PackagesTest {
         cluster = started;
     }
 
-    @Test
-    void testsForPythonPass() {
-        start("env", "PYTHONPATH=" + PYTHON + "/src", Program.python(), "-m", "unittest", "discover", PYTHON + "/tests")
+    @ParameterizedTest
+    @ValueSource(strings = {"python", "python-newest"})
+    void testsForPythonPass(String runtime) {
+        String python = Program.runtime(runtime);
+        start("env", "PYTHONPATH=" + PYTHON + "/src", python, "-m", "unittest", "discover", PYTHON + "/tests")
                 .awaitSuccess();
     }
 
-    @Test
-    void testsForNodejsPass() throws IOException {
-        List<String> command = new ArrayList<>(List.of(Programs.find("node").toString(), "--test"));
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "node-newest"})
+    void testsForNodejsPass(String runtime) throws IOException {
+        List<String> command = new ArrayList<>(List.of(Program.runtime(runtime), "--test"));
         try (Stream<Path> files = Files.list(NODEJS.resolve("test"))) {
             files.map(Path::toString).filter(file -> file.endsWith(".test.js")).forEach(command::add);
         }
@@ -78,7 +84,7 @@ final class PackagesTest {
         List<Program> examples = List.of(
                 start("from-wheel/bin/python", "stock.py", "0"),
                 start("from-git/bin/python", "stock.py", "0"),
-                start("node", "reviews.mjs", String.valueOf(cluster.sparePort())));
+                start(Program.node(), "reviews.mjs", String.valueOf(cluster.sparePort())));
 
         MusterClient client = cluster.client();
         await().atMost(Duration.ofMinutes(3))
@@ -89,26 +95,82 @@ final class PackagesTest {
                             .containsOnly("7 in stock, books for 15 euros, 4 stars");
                     assertThat(pages(client, "reviews")).containsExactly("4 stars, books for 15 euros, 7 in stock");
                 });
-        examples.forEach(example -> example.signal("TERM"));
-        examples.forEach(Program::awaitSuccess);
-        assertThat(List.of("stock", "reviews"))
-                .noneMatch(service -> client.lookup(service).known());
+        stop(examples);
+    }
+
+    @Test
+    void newestPipInstallsFromAGitUrl() throws IOException {
+        installFromSource(Program.runtime("python-newest"), "from-git", gitUrl(repository()));
     }
 
     @Test
     void programsOfTheManualRun() throws IOException {
-        cluster.client().keyspaces().create(KeyspaceSpec.of("invoice"));
+        linkPackages();
+        runFirstBlocks(Program.PROJECT);
+    }
+
+    @Test
+    void programsOfTheFirstReleaseWithClientsRunUnchanged() throws IOException {
+        Path release = sourcesOf("0.4.0");
+        linkPackages();
+        runFirstBlocks(release);
+
+        Files.copy(release.resolve("integrations/python/examples/stock.py"), folder.resolve("stock.py"));
+        Files.copy(release.resolve("integrations/nodejs/examples/reviews.mjs"), folder.resolve("reviews.mjs"));
+        List<Program> examples = List.of(
+                start(Program.python(), "stock.py", "0"),
+                start(Program.node(), "reviews.mjs", String.valueOf(cluster.sparePort())));
+        MusterClient client = cluster.client();
+        await().untilAsserted(() -> {
+            assertThat(pages(client, "stock")).singleElement().asString().matches("7 in stock, .*, 4 stars");
+            assertThat(pages(client, "reviews")).singleElement().asString().matches("4 stars, .*, 7 in stock");
+        });
+        stop(examples);
+    }
+
+    private void stop(List<Program> examples) {
+        examples.forEach(example -> example.signal("TERM"));
+        examples.forEach(Program::awaitSuccess);
+        assertThat(List.of("stock", "reviews"))
+                .noneMatch(service -> cluster.client().lookup(service).known());
+    }
+
+    /** Returns a folder with the manual and the clients of a release. */
+    private Path sourcesOf(String version) throws IOException {
+        String commit = Files.readAllLines(Path.of("releases.txt")).stream()
+                .filter(line -> line.startsWith(version + " "))
+                .findFirst()
+                .orElseThrow()
+                .split(" ", -1)[1];
+        String git = Programs.find("git").toString();
+        String project = Program.PROJECT.toString();
+        if (start(git, "-C", project, "cat-file", "-e", commit).awaitExit() != 0) {
+            throw Programs.skipped("the git history does not have the release " + version);
+        }
+        Path sources = Files.createDirectory(folder.resolve(version));
+        Program.run(folder, git, "-C", project, "archive", "-o", sources + ".tar", commit, "docs", "integrations");
+        Program.run(sources, "tar", "-xf", sources + ".tar");
+        return sources;
+    }
+
+    private void linkPackages() throws IOException {
         Files.createSymbolicLink(folder.resolve("muster"), PYTHON.resolve("src/muster"));
         Files.createSymbolicLink(
                 Files.createDirectory(folder.resolve("node_modules")).resolve("muster-client"), NODEJS);
-
-        runFirstBlock("python.md", "python", Program.python(), "first.py");
-        runFirstBlock("nodejs.md", "js", Programs.find("node").toString(), "first.mjs");
     }
 
-    private void runFirstBlock(String page, String language, String interpreter, String file) throws IOException {
-        Matcher block = Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$")
-                .matcher(Files.readString(Program.PROJECT.resolve("docs/using/" + page)));
+    private void runFirstBlocks(Path sources) throws IOException {
+        Keyspaces keyspaces = cluster.client().keyspaces();
+        if (keyspaces.list().isEmpty()) {
+            keyspaces.create(KeyspaceSpec.of("invoice"));
+        }
+        runFirstBlock(sources.resolve("docs/using/python.md"), "python", Program.python(), "first.py");
+        runFirstBlock(sources.resolve("docs/using/nodejs.md"), "js", Program.node(), "first.mjs");
+    }
+
+    private void runFirstBlock(Path page, String language, String interpreter, String file) throws IOException {
+        Matcher block =
+                Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$").matcher(Files.readString(page));
         assertThat(block.find()).isTrue();
         Files.writeString(
                 folder.resolve(file),
@@ -118,39 +180,42 @@ final class PackagesTest {
         assertThat(program.output()).matches("call http://10.0.0.5:8080\ninvoice \\d+ with token \\d+\n");
     }
 
-    /** The repository is a new one, because the checkout may have changes, or no history. */
     private void installPython(String version) throws IOException {
-        String git = Programs.find("git").toString();
         if (start(Program.python(), "-c", "import setuptools, wheel, pip").awaitExit() != 0) {
             throw Programs.skipped("Python lacks pip, setuptools or wheel; name another one in TEST_PYTHON");
         }
+        Path repository = repository();
+        pip(Program.python(), "wheel", repository + "/integrations/python");
+        installFromSource(Program.python(), "from-wheel", "muster_client-" + version + "-py3-none-any.whl");
+        installFromSource(Program.python(), "from-git", gitUrl(repository));
+        Files.copy(PYTHON.resolve("examples/stock.py"), folder.resolve("stock.py"));
+    }
+
+    /** The repository is a new one, because the checkout may have changes, or no history. */
+    private Path repository() throws IOException {
+        String git = Programs.find("git").toString();
         Path repository = folder.resolve("repository");
         Program.run(Files.createDirectories(repository.resolve("integrations")), "cp", "-R", PYTHON.toString(), ".");
         Program.run(repository, git, "init");
         Program.run(repository, git, "add", "integrations/python");
         Program.run(repository, git, "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "-m", "test");
-        pip(Program.python(), "wheel", repository + "/integrations/python");
+        Program.run(repository, git, "tag", "pinned");
+        return repository;
+    }
 
-        Map.of(
-                        "from-wheel", "muster_client-" + version + "-py3-none-any.whl",
-                        "from-git", "git+file://" + repository + "#subdirectory=integrations/python")
-                .forEach((environment, source) -> {
-                    Program.run(
-                            folder,
-                            Program.python(),
-                            "-m",
-                            "venv",
-                            "--without-pip",
-                            "--system-site-packages",
-                            environment);
-                    pip(environment + "/bin/python", "install", source);
-                    Program.run(
-                            folder,
-                            environment + "/bin/python",
-                            "-c",
-                            "import muster; open(muster.__path__[0] + '/py.typed')");
-                });
-        Files.copy(PYTHON.resolve("examples/stock.py"), folder.resolve("stock.py"));
+    /** Returns the line of the manual for {@code requirements.txt}. */
+    private static String gitUrl(Path repository) {
+        return "muster-client @ git+file://localhost" + repository + "@pinned#subdirectory=integrations/python";
+    }
+
+    private void installFromSource(String python, String environment, String source) {
+        Program.run(folder, python, "-m", "venv", "--without-pip", "--system-site-packages", environment);
+        pip(environment + "/bin/python", "install", source);
+        Program.run(
+                folder,
+                environment + "/bin/python",
+                "-c",
+                "import muster.asgi, muster.gunicorn; open(muster.__path__[0] + '/py.typed')");
     }
 
     private void pip(String python, String command, String source) {

@@ -22,8 +22,26 @@ record Program(Process process, Path log) implements AutoCloseable {
 
     /** The gate names the oldest version that the package supports. */
     static String python() {
-        String named = System.getenv().getOrDefault("TEST_PYTHON", "");
-        return named.isEmpty() ? Programs.find("python3").toString() : named;
+        return namedOrFound("TEST_PYTHON", "python3");
+    }
+
+    /** The gate names the oldest version that the package supports. */
+    static String node() {
+        return namedOrFound("TEST_NODE", "node");
+    }
+
+    /** Returns {@link #python}, {@link #node}, or another program that {@code .ci/install} puts on the path. */
+    static String runtime(String name) {
+        return switch (name) {
+            case "python" -> python();
+            case "node" -> node();
+            default -> Programs.find(name).toString();
+        };
+    }
+
+    private static String namedOrFound(String variable, String name) {
+        String named = System.getenv().getOrDefault(variable, "");
+        return named.isEmpty() ? Programs.find(name).toString() : named;
     }
 
     static Program start(Path folder, Map<String, String> variables, String... command) {

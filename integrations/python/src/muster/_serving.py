@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: Apache-2.0
+from __future__ import annotations
+
+import inspect
+import os
+import signal
+from collections.abc import Iterable, Mapping
+from types import FrameType
+from typing import Any, Callable
+
+from ._client import Client
+from ._flag import Flag
+from ._instance import Endpoint
+from ._registration import State
+from ._runtime import start_native_thread
+from ._transport import log
+
+POLL = 0.1
+
+
+class Serving:
+    """Lists a server while it accepts calls, and holds back the signals that stop it until the instance has drained."""
+
+    def __init__(
+        self, client: Client, service: str, id: str, endpoints: Iterable[str | Endpoint], options: Mapping[str, Any]
+    ) -> None:
+        """Check the arguments, which are those of `Client.register`."""
+        arguments = inspect.signature(client.register).bind(service, id, *endpoints, **options)
+        arguments.apply_defaults()
+        self.registration = client._prepare(**arguments.arguments)
+        self._pid = os.getpid()
+        self._handlers: dict[int, Any] = {}  # Those of the server.
+        self._signal: int | None = None  # The one that is held back.
+        self._released = False
+        self._stop = Flag()
+        self._drained = Flag()
+
+    def start(self, accepts_calls: Callable[[], bool], signals: Iterable[int]) -> None:
+        # The main thread of gunicorn does not yield to greenlets, even if the application has patched it.
+        start_native_thread(lambda: self._run(accepts_calls))
+        for number in signals:
+            if (handler := signal.getsignal(number)) not in (None, signal.SIG_IGN):
+                self._handlers[number] = handler
+                signal.signal(number, self._handle)
+
+    def holds_back(self, number: int) -> bool:
+        return number in self._handlers and os.getpid() == self._pid and not self._released
+
+    def end(self) -> None:
+        """Remove the instance. The port is closed already, so a drain would help nobody."""
+        self._signal = None
+        self.registration._drain = 0
+        self._stop.set()
+        self._drained.wait(2 * self.registration._closing_time)
+
+    def _handle(self, number: int, frame: FrameType | None) -> None:
+        # Only a second Ctrl-C does not wait. systemd sends SIGTERM to each process, and a parent again to its workers.
+        if number == self._signal == signal.SIGINT:
+            self._signal, self._released = None, True
+        if self.holds_back(number):
+            self._signal = self._signal or number
+            self._stop.set()
+        elif callable(handler := self._handlers[number]):
+            handler(number, frame)
+        else:
+            signal.signal(number, handler)
+            signal.raise_signal(number)
+
+    def _run(self, accepts_calls: Callable[[], bool]) -> None:
+        try:
+            while not self._stop.wait(POLL) and not accepts_calls():
+                pass
+            if not self._stop.is_set():
+                self.registration._start()
+            while not self._stop.wait(POLL) and self.registration.state is not State.FENCED:
+                pass
+            if self.registration.state is State.FENCED:
+                log.error("the server stops, because a newer process has the id of the %s", self.registration._name)
+                self._signal = signal.SIGTERM
+                Flag().wait(self.registration._drain)
+            self.registration.close()
+        except Exception:
+            log.exception("the %s has ended", self.registration._name)
+        finally:
+            number, self._released = self._signal, True
+            self._drained.set()
+            if number:
+                os.kill(self._pid, number)
