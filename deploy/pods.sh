@@ -111,6 +111,11 @@ evict() {
 request_eviction() {
   local namespace
   if is_replaced "$1" "$2"; then return; fi
+  # The only pod has no other to protect, but a budget can refuse its eviction while it is not ready.
+  if ((${#pods[@]} == 1)); then
+    kube delete "pod/$1" --ignore-not-found --wait=false
+    return
+  fi
   namespace=$(field "statefulset/$name" .metadata.namespace) || return
   kube create --raw "/api/v1/namespaces/$namespace/pods/$1/eviction" --filename - <<END
 {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "$1"}, "deleteOptions": {"preconditions": {"uid": "$2"}}}

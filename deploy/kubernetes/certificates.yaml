@@ -14,6 +14,8 @@ spec:
   commonName: muster-authority
   secretName: muster-authority
   duration: 87600h
+  # A renewal keeps the key, because cert-manager would not issue the other certificates again for a new one.
+  privateKey: {rotationPolicy: Never}
   issuerRef: {name: muster-root}
 ---
 # All nodes share this one. It names those of a later extension, too.

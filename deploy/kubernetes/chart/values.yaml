@@ -52,6 +52,10 @@ clusterDomain: cluster.local
 service:
   type: ClusterIP
   annotations: {}
+  # The service FULLNAME-dns, which exists while settings.dns is on.
+  dns:
+    type: ClusterIP
+    annotations: {}
 
 # The volume of each node. Kubernetes refuses later changes of these values.
 persistence:

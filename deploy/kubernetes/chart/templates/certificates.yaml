@@ -19,6 +19,8 @@ spec:
   commonName: {{ $name }}-authority
   secretName: {{ $name }}-authority
   duration: 87600h
+  # A renewal keeps the key, because cert-manager would not issue the other certificates again for a new one.
+  privateKey: {rotationPolicy: Never}
   issuerRef: {name: {{ $name }}-root}
 ---
 apiVersion: cert-manager.io/v1

@@ -33,3 +33,22 @@ spec:
     - {name: dns, port: 7443, protocol: UDP}
     - {name: dns-tcp, port: 7443}
     {{- end }}
+{{- if has (toString .Values.settings.dns) (list "on" "true") }}
+---
+# A patch by the client merges ports by their number alone, so an upgrade adds only one of the two ports for DNS to the service
+# above. This one is created with both.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "muster.name" . }}-dns
+  labels: {{- include "muster.labels" . | nindent 4 }}
+  {{- with dig "dns" "annotations" dict .Values.service }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ dig "dns" "type" "ClusterIP" .Values.service }}
+  selector: {{- include "muster.selector" . | nindent 4 }}
+  ports:
+    - {name: dns, port: 7443, protocol: UDP}
+    - {name: dns-tcp, port: 7443}
+{{- end }}

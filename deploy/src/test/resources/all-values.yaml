@@ -7,7 +7,7 @@ settings: {dns: on, eureka: "on", events.keep-count: 10000000}
 tls:
   certManager: {issuerRef: {name: company, kind: ClusterIssuer}, dnsNames: [registry.example.org]}
   secrets: {nodes: mine, operator: yours, backup: theirs}
-service: {type: NodePort, annotations: {example.org/a: b}}
+service: {type: NodePort, annotations: {example.org/a: b}, dns: {type: NodePort, annotations: {example.org/c: d}}}
 persistence: {size: 1Gi, storageClass: fast}
 serviceAccountName: default
 antiAffinity: preferred

@@ -153,6 +153,23 @@ final class ChartIT {
     }
 
     @Test
+    void authorityKeepsItsKeyWhenItIsRenewed() throws Exception {
+        assertThat(text(render("").get("Certificate/muster-authority"), "spec/privateKey/rotationPolicy"))
+                .isEqualTo("Never");
+    }
+
+    @Test
+    void onlyASinglePodMayBeEvictedWhileItIsNotReady() throws Exception {
+        String policy = "unhealthyPodEvictionPolicy";
+        for (String options : List.of("--set replicas=3", "--set replicas=1 --kube-version 1.26.0")) {
+            assertThat(keys(render(options).get("PodDisruptionBudget/muster"), "spec"))
+                    .doesNotContain(policy);
+        }
+        assertThat(text(render("--set replicas=1").get("PodDisruptionBudget/muster"), "spec/" + policy))
+                .isEqualTo("AlwaysAllow");
+    }
+
+    @Test
     void secretsOfTheUserNeedNoCertManager() throws Exception {
         Manifests chart = render("--set tls.certManager.enabled=false,tls.secrets.nodes=mine,backup.enabled=true");
         assertThat(chart.names()).noneMatch(name -> name.startsWith("Certificate/") || name.startsWith("Issuer/"));

@@ -36,6 +36,8 @@ final class PodsScriptIT {
     private static final String IMAGE = "example.org/muster:" + System.getProperty("muster.version");
     private static final String IMAGES = "kubectl get pods -o 'jsonpath={.items[*].spec.containers[0].image}'";
     private static final String CLAIMS = "kubectl get pvc -o 'jsonpath={.items[*].metadata.uid}'";
+    private static final String ONE_NODE =
+            "muster kubernetes/chart --set tls.enabled=false,replicas=1 --server-side=false";
     private static final List<Stop> ONE_AT_A_TIME =
             List.of(new Stop("muster-2", 2), new Stop("muster-1", 2), new Stop("muster-0", 2));
 
@@ -205,6 +207,35 @@ final class PodsScriptIT {
         assertThat(succeeds("find pods/muster-1 -name identity").lines())
                 .as("the new and the former one")
                 .hasSize(2);
+    }
+
+    @Test
+    void upgradeThatTurnsDnsOnCreatesAServiceWithBothPorts() throws Exception {
+        pods.fail("muster-0");
+        succeeds("helm install " + ONE_NODE);
+        succeeds("helm upgrade " + ONE_NODE + " --set settings.dns=on");
+
+        String ports = "kubectl get service %s -o 'jsonpath={range .spec.ports[*]}{.port}/{.protocol} {end}'";
+        assertThat(succeeds(ports.formatted("muster-dns"))).contains("7443/UDP", "7443/TCP");
+        assertThat(succeeds(ports.formatted("muster-client"))).contains("7443/UDP");
+    }
+
+    @Test
+    void onlyPodIsReplacedAndEvictedWhileItIsNotReady() throws Exception {
+        pods.fail("muster-0");
+        succeeds("helm install " + ONE_NODE);
+        String running = "kubectl wait pod/muster-0 --for=create --for=jsonpath={.status.phase}=Running\n";
+        await().atMost(SOON).untilAsserted(() -> succeeds(running));
+        String eviction = """
+                echo '{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "muster-0"}}' |
+                  kubectl create --raw "/api/v1/namespaces/$NAMESPACE/pods/muster-0/eviction?dryRun=All" -f -""";
+        succeeds(eviction);
+
+        // As in the chart of 0.4.0, and before Kubernetes 1.27.
+        succeeds("kubectl patch pdb muster --type merge -p '{\"spec\": {\"unhealthyPodEvictionPolicy\": null}}'");
+        fails(1, eviction);
+        assertThat(fails(5, "pods.sh restart --all --wait 5")).contains("muster-0 to be ready");
+        assertThat(pods.stops()).extracting(Stop::pod).containsExactly("muster-0");
     }
 
     /** The namespace warns of pods that the security level "restricted" refuses. */
