@@ -258,11 +258,77 @@ groups:
           summary: "{{ $labels.job }} has lost more than 30 % of its instances within 10 minutes, {{ $value }} are left."
           description: "'muster events ls --since 10m' shows why."
 
+      # The next three rules need /metrics/services, see prometheus.yml. Each node serves that page, even if it is cut off. The rules
+      # read only the node with the newest state, so a cluster has one alert. Instances in maintenance count in none of them.
+      # Keepers, checkers, mirrors and backups, which are the namespace "muster", have the alerts above.
+      - alert: MusterServiceDown
+        expr: >-
+          max by (job, namespace, service) (
+          muster_service_condition{condition="down", namespace!="muster"}
+          and on (job, instance) topk by (job) (1, muster_fleet_revision))
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          manual: docs/operating/monitoring.md#services-and-hosts
+          summary: "{{ $labels.namespace }}/{{ $labels.service }} ({{ $labels.job }}) has no instance that serves."
+          description: >-
+            'muster explain {{ $labels.service }} --namespace {{ $labels.namespace }}' shows why. If the service was given up, deregister
+            its instances and acknowledge its losses.
+
+      - alert: MusterServiceMostlyDown
+        expr: >-
+          max by (job, namespace, service) (
+          sum without (state) (muster_service_instances{state="serving"})
+          / sum without (state) (muster_service_instances{state=~"serving|starting|down|failing|held|lost"}) < 0.5
+          and ignoring (condition) muster_service_condition{condition="degraded", namespace!="muster"}
+          and on (job, instance) topk by (job) (1, muster_fleet_revision))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/operating/monitoring.md#services-and-hosts
+          summary: >-
+            Only {{ $value | humanizePercentage }} of the instances of {{ $labels.namespace }}/{{ $labels.service }} ({{ $labels.job }}) serve.
+          description: >-
+            'muster explain {{ $labels.service }} --namespace {{ $labels.namespace }}' shows why. If other instances have replaced the lost
+            ones, acknowledge the losses.
+
+      # The end of a single instance says nothing about its host. Neither does an instance that reports the status down by itself.
+      - alert: MusterHostDown
+        expr: >-
+          max by (job, host) (
+          (sum without (state) (muster_host_instances{state=~"lost|held|failing"}) >= 2
+          unless ignoring (state) muster_host_instances{state=~"serving|zero_weight"} > 0
+          unless ignoring (condition) muster_host_condition{condition="maintenance"})
+          and on (job, instance) topk by (job) (1, muster_fleet_revision))
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/operating/monitoring.md#services-and-hosts
+          summary: "The host {{ $labels.host }} ({{ $labels.job }}) has {{ $value }} lost or failing instances, and none that serves."
+          description: >-
+            Check the host and its network. If the host was removed, run 'muster losses acknowledge --host {{ $labels.host }}'.
+
+      # Without this rule, a missing or failing scrape of that page would look like a healthy fleet.
+      - alert: MusterServicesNotScraped
+        expr: >-
+          (max by (job) (muster_fleet_services{condition="down"} and on (job, instance) topk by (job) (1, muster_revision)) > 0
+          or group by (job) (last_over_time(muster_fleet_revision[1d])) and on (job) muster_build_info)
+          unless on (job) muster_fleet_revision
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/operating/monitoring.md#services-and-hosts
+          summary: "Services of {{ $labels.job }} are down or may be, but Prometheus does not get /metrics/services, which names them."
+          description: >-
+            'muster services ls --troubled' names the services. Add the job for that page from the example prometheus.yml. If it is there,
+            the list of targets in Prometheus shows its error.
+
       # For the job "services" in prometheus.yml.
       - alert: MusterServiceGone
         expr: >-
           group by (job, namespace, service) (last_over_time(up{job="services"}[1d]))
           unless group by (job, namespace, service) (up{job="services"})
+          unless on (namespace, service) muster_service_condition{condition="maintenance"}
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -9,6 +9,17 @@ scrape_configs:
       # Alerts and the dashboard then show names of nodes in place of addresses.
       - {source_labels: [__meta_muster_node], target_label: instance}
 
+  # The services and hosts of that cluster, as its nodes see them. Alerts and the dashboard need the same label "job" on both pages.
+  - job_name: muster-fleet
+    metrics_path: /metrics/services
+    http_sd_configs:
+      - url: http://10.0.0.1:7442/v1/prometheus/nodes
+      - url: http://10.0.0.2:7442/v1/prometheus/nodes
+    relabel_configs:
+      - {source_labels: [__meta_muster_node], target_label: instance}
+      - {target_label: job, replacement: muster}
+      - {target_label: page, replacement: services}
+
   # The nodes of another cluster, which has TLS. 'muster tls add prometheus' issues the certificate, and in a restricted cluster
   # 'muster access certificate prometheus prometheus' and 'muster access grant prometheus reader' permit its use.
   - job_name: muster-tls
@@ -23,6 +34,18 @@ scrape_configs:
     relabel_configs:
       - {source_labels: [__meta_muster_node], target_label: instance}
 
+  - job_name: muster-tls-fleet
+    metrics_path: /metrics/services
+    scheme: https
+    tls_config: *certificate
+    http_sd_configs:
+      - {url: 'https://10.0.1.1:7442/v1/prometheus/nodes', tls_config: *certificate}
+      - {url: 'https://10.0.1.2:7442/v1/prometheus/nodes', tls_config: *certificate}
+    relabel_configs:
+      - {source_labels: [__meta_muster_node], target_label: instance}
+      - {target_label: job, replacement: muster-tls}
+      - {target_label: page, replacement: services}
+
   # Your services: instances with an endpoint named 'metrics'.
   - job_name: services
     http_sd_configs:
@@ -33,3 +56,8 @@ scrape_configs:
       - {source_labels: [__meta_muster_service], target_label: service}
 
 rule_files: [alerts.yml]
+
+# Alertmanager sends the alerts by mail, to a chat or to a webhook.
+alerting:
+  alertmanagers:
+    - static_configs: [{targets: ['127.0.0.1:9093']}]

@@ -286,3 +286,79 @@ tests:
         eval_time: 40m
         exp_samples:
           - {labels: '{alertname="MusterInstancesDropped"}', value: 1}
+
+  # The node "old" is cut off, and still has the state in which "recovered" was down.
+  - name: services and hosts
+    interval: 1m
+    input_series:
+      - {series: 'muster_build_info{job="m", instance="a"}', values: '1x30'}
+      - {series: 'muster_fleet_revision{job="m", instance="a"}', values: '9x30'}
+      - {series: 'muster_fleet_revision{job="m", instance="b"}', values: '8x30'}
+      - {series: 'muster_fleet_revision{job="m", instance="old"}', values: '5x30'}
+      - {series: 'muster_service_condition{job="m", instance="a", namespace="muster", service="backup", condition="down"}', values: '1x30'}
+      - {series: 'muster_service_condition{job="m", instance="old", service="recovered", condition="down"}', values: '1x30'}
+      - {series: 'muster_service_condition{job="m", instance="a", service="dead", condition="down"}', values: '1x30'}
+      - {series: 'muster_service_instances{job="m", instance="a", service="dead", state="serving"}', values: '0x30'}
+      - {series: 'muster_service_instances{job="m", instance="a", service="dead", state="lost"}', values: '3x30'}
+      - {series: 'muster_service_condition{job="m", instance="b", service="dead", condition="down"}', values: '1x30'}
+      - {series: 'muster_service_instances{job="m", instance="b", service="dead", state="serving"}', values: '0x30'}
+      - {series: 'muster_service_instances{job="m", instance="b", service="dead", state="lost"}', values: '3x30'}
+      - {series: 'muster_service_condition{job="m", instance="a", service="few", condition="degraded"}', values: '1x30'}
+      - {series: 'muster_service_instances{job="m", instance="a", service="few", state="serving"}', values: '1x30'}
+      - {series: 'muster_service_instances{job="m", instance="a", service="few", state="down"}', values: '19x30'}
+      - {series: 'muster_service_condition{job="m", instance="a", service="half", condition="degraded"}', values: '1x30'}
+      - {series: 'muster_service_instances{job="m", instance="a", service="half", state="serving"}', values: '2x30'}
+      - {series: 'muster_service_instances{job="m", instance="a", service="half", state="lost"}', values: '2x30'}
+      - {series: 'muster_service_instances{job="m", instance="a", service="half", state="draining"}', values: '5x30'}
+      - {series: 'muster_service_instances{job="m", instance="a", service="half", state="maintenance"}', values: '5x30'}
+      - {series: 'muster_host_condition{job="m", instance="a", host="dead", condition="down"}', values: '1x30'}
+      - {series: 'muster_host_instances{job="m", instance="a", host="dead", state="serving"}', values: '0x30'}
+      - {series: 'muster_host_instances{job="m", instance="a", host="dead", state="lost"}', values: '1x30'}
+      - {series: 'muster_host_instances{job="m", instance="a", host="dead", state="failing"}', values: '1x30'}
+      - {series: 'muster_host_condition{job="m", instance="a", host="silent", condition="degraded"}', values: '1x30'}
+      - {series: 'muster_host_instances{job="m", instance="a", host="silent", state="serving"}', values: '0x30'}
+      - {series: 'muster_host_instances{job="m", instance="a", host="silent", state="held"}', values: '4x30'}
+      - {series: 'muster_host_condition{job="m", instance="a", host="single", condition="down"}', values: '1x30'}
+      - {series: 'muster_host_instances{job="m", instance="a", host="single", state="serving"}', values: '0x30'}
+      - {series: 'muster_host_instances{job="m", instance="a", host="single", state="lost"}', values: '1x30'}
+      - {series: 'muster_host_instances{job="m", instance="a", host="single", state="down"}', values: '2x30'}
+      - {series: 'muster_host_condition{job="m", instance="a", host="alive", condition="degraded"}', values: '1x30'}
+      - {series: 'muster_host_instances{job="m", instance="a", host="alive", state="serving"}', values: '1x30'}
+      - {series: 'muster_host_instances{job="m", instance="a", host="alive", state="lost"}', values: '9x30'}
+    promql_expr_test:
+      - expr: count by (alertname, service, host) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="MusterServiceDown", service="dead"}', value: 1}
+          - {labels: '{alertname="MusterServiceMostlyDown", service="few"}', value: 1}
+          - {labels: '{alertname="MusterHostDown", host="dead"}', value: 1}
+          - {labels: '{alertname="MusterHostDown", host="silent"}', value: 1}
+
+  - name: the page of services was never scraped, or is not any more
+    interval: 1m
+    input_series:
+      - {series: 'muster_build_info{job="never", instance="a"}', values: '1x60'}
+      - {series: 'muster_revision{job="never", instance="a"}', values: '1x60'}
+      - {series: 'muster_fleet_services{job="never", instance="a", condition="down"}', values: '0x20 2x39'}
+      - {series: 'muster_build_info{job="failing", instance="a"}', values: '1x60'}
+      - {series: 'muster_fleet_revision{job="failing", instance="a"}', values: '1x20 stale'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 15m, exp_samples: []}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="MusterServicesNotScraped", job="never"}', value: 1}
+          - {labels: '{alertname="MusterServicesNotScraped", job="failing"}', value: 1}
+
+  - name: a scraped service is stopped during maintenance, and does not return
+    interval: 1m
+    input_series:
+      - {series: 'muster_build_info{job="m", instance="a"}', values: '1x60'}
+      - {series: 'up{job="services", namespace="n", service="orders"}', values: '1x5 stale'}
+      - {series: 'muster_service_condition{job="m", namespace="n", service="orders", condition="maintenance"}', values: '1x30 stale'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 25m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="MusterServiceGone"}', value: 1}

@@ -68,7 +68,7 @@ final class MonitoringTest {
                 .ignoreExceptions();
     }
 
-    private static List<String> dashboardQueries() throws IOException {
+    static List<String> dashboardQueries() throws IOException {
         JsonObject dashboard = JsonParser.parseString(Files.readString(FILES.resolve("dashboard.json")))
                 .getAsJsonObject();
         List<String> queries = new ArrayList<>();

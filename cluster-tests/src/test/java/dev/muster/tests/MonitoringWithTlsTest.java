@@ -36,6 +36,7 @@ final class MonitoringWithTlsTest {
                 .replaceAll(
                         "10\\.0\\.[01]\\.[12]:7442",
                         "127.0.0.1:" + (cluster.node(1).port() + 2))
+                .replaceAll("(?s)alerting:.*", "")
                 .replace("tls/ca.pem", tls.authorities().toAbsolutePath().toString())
                 .replace(
                         "tls/prometheus.pem",
@@ -54,5 +55,10 @@ final class MonitoringWithTlsTest {
                         .singleElement()
                         .asString()
                         .contains("\"instance\":\"" + cluster.node(1) + "\""));
+        await("its services are scraped")
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> !prometheus
+                        .query("muster_fleet_revision{job=\"muster-tls\"}")
+                        .isEmpty());
     }
 }

@@ -1,3 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How errors of the registry travel in gRPC statuses, and how programs read the details of errors and events. */
+/**
+ * What nodes and clients have to read alike: how errors of the registry travel in gRPC statuses, the details of errors and events, and how
+ * bad the state of a service is.
+ */
 package dev.muster.status;

@@ -62,6 +62,7 @@ public final class RegistryServices implements AutoCloseable {
                 replica, () -> watches.watchedServices(Locks.NAMESPACE), locks, calls::reportWatchedLocks, watchLoop);
         this.events = EventHistory.start(replica, options, eventLoop);
         Fleet fleet = new Fleet(replica::state, events, fleetLoop, platform::epochMillis);
+        rpc.metrics().followFleet(fleet);
         Reads reads = new Reads(replica, freshness, events, platform::withTimeout, rpc.budget());
         rpc.serve(
                 new Backend(

@@ -13,13 +13,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** A host whose instances share a lease. It renews the lease until it dies. Not thread-safe. */
-final class MortalHost implements AutoCloseable {
+public final class MortalHost implements AutoCloseable {
     private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
     private final TestNode node;
     private final String address;
     private final String lease;
 
-    MortalHost(TestNode node, String address, Duration ttl) throws IOException, InterruptedException {
+    public MortalHost(TestNode node, String address, Duration ttl) throws IOException, InterruptedException {
         this.node = node;
         this.address = address;
         String granted = ConsoleTest.send(node, "POST", "/v1/leases", "{\"ttlMillis\":" + ttl.toMillis() + "}");
@@ -27,7 +27,7 @@ final class MortalHost implements AutoCloseable {
         var unused = renewals.scheduleWithFixedDelay(this::renew, 0, ttl.toMillis() / 8, TimeUnit.MILLISECONDS);
     }
 
-    void register(String namespace, String service, String id, String zone, String version)
+    public void register(String namespace, String service, String id, String zone, String version)
             throws IOException, InterruptedException {
         ConsoleTest.send(node, "PUT", "/v1/services/" + service + "/" + id, """
             {"namespace":"%s","lease":%s,"zone":"%s","version":"%s",
@@ -37,7 +37,7 @@ final class MortalHost implements AutoCloseable {
     }
 
     /** Stops the renewals, and waits until the registry has noticed it. */
-    void die() {
+    public void die() {
         close();
         String events = "/v1/events?types=lease-expired,lease-held&lease=" + lease;
         await("the lease has ended")

@@ -34,7 +34,8 @@ record HttpRead(String path, String accept) implements Read {
     /** Takes the reads of the API from its description, and those of the bridges from the code that selects them. */
     static List<Read> all(TestNode node, String service, String id, String keyspace) throws IOException {
         List<Read> reads = new ArrayList<>();
-        Stream.of("/metrics", "/livez", "/", "/v1/openapi.json").forEach(path -> reads.add(new HttpRead(path, JSON)));
+        Stream.of("/metrics", "/metrics/services", "/livez", "/", "/v1/openapi.json")
+                .forEach(path -> reads.add(new HttpRead(path, JSON)));
         String document;
         try (InputStream in = new HttpRead("/v1/openapi.json", JSON).open(node).getInputStream()) {
             document = new String(in.readAllBytes(), StandardCharsets.UTF_8);

@@ -39,6 +39,7 @@ public final class FleetValidation {
     public void services(ListFleetServicesRequest request) {
         scope(request.getNamespace(), request.getService(), request.getHost());
         search(request.getContains(), request.getConditionsList(), request.getOrder());
+        TextRules.checkText("search", request.getSearch(), MAX_SEARCH_CHARS);
         if (request.getStripSecondsCount() > MAX_STRIPS) {
             throw Rejection.invalid(
                     "strip_seconds", request.getStripSecondsCount() + " values", "at most " + MAX_STRIPS);

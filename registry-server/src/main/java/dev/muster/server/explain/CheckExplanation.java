@@ -7,9 +7,11 @@ import dev.muster.config.check.CheckProblem;
 import dev.muster.config.check.CheckResult;
 import dev.muster.config.check.InvalidCheckException;
 import dev.muster.core.name.InstanceName;
+import dev.muster.server.check.CheckState;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Explanation;
 import dev.muster.v1.Instance;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.StringJoiner;
 
@@ -24,6 +26,7 @@ record CheckExplanation(RunningCheckers checkers) {
         StringJoiner text = new StringJoiner("; ").add(explanation.getExplanation());
         Optional<CheckResult> result = CheckResult.in(instance.getMetadataMap());
         String group = Check.groupOf(declaration);
+        Explanation.Builder extended = explanation.toBuilder();
         if (!explanation.getRegistered()) {
             result.ifPresent(last -> text.add(
                     "the last result of its check was: " + last.withoutWait().text()));
@@ -35,11 +38,14 @@ record CheckExplanation(RunningCheckers checkers) {
             fault(declaration, instance)
                     .or(() -> result.map(found -> ofValidCheck(isRun ? found : found.withoutWait())))
                     .ifPresent(text::add);
+            CheckState state =
+                    isRun || instance.getOverrides().getMaintenance() ? CheckState.of(instance) : CheckState.UNATTENDED;
+            extended.setCheckState(state.name().toLowerCase(Locale.ROOT));
             if (!isRun) {
                 text.add("no checker of the group " + group + " runs its check, so its status stays as it is");
             }
         }
-        return explanation.toBuilder().setExplanation(text.toString()).build();
+        return extended.setExplanation(text.toString()).build();
     }
 
     private static String ofValidCheck(CheckResult result) {

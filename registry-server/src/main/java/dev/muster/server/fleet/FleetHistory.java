@@ -4,6 +4,7 @@ package dev.muster.server.fleet;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import dev.muster.core.Limits;
+import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.history.KeeperReport;
@@ -62,7 +63,7 @@ final class FleetHistory {
         if (event.getType() == EventType.EVENT_TYPE_RESTORED) {
             gap("the registry was restored from a backup", 0);
         } else if (event.getType() == EventType.EVENT_TYPE_MAINTENANCE_ENDED) {
-            maintenanceEndMillis = eventMillis;
+            endMaintenance(Scope.of(event.getMaintenance().getScope()));
         } else if (event.hasKey()) {
             InstanceName name = InstanceName.of(event.getKey());
             if (!Inventory.isLock(name)) {
@@ -85,6 +86,21 @@ final class FleetHistory {
         gapReason = reason;
         gapSequence = lastMissing;
         timeline.forgetUntil(eventMillis);
+    }
+
+    private void endMaintenance(Scope scope) {
+        maintenanceEndMillis = eventMillis;
+        for (Loss loss : losses.endMaintenance(scope)) {
+            timeline.add(new Transition(
+                    loss.name(),
+                    eventMillis,
+                    Transition.ABSENT,
+                    Transition.ABSENT,
+                    loss.profile(),
+                    false,
+                    true,
+                    false));
+        }
     }
 
     private void addAbout(InstanceName name, Event event) {
@@ -113,8 +129,9 @@ final class FleetHistory {
                     && last.after() == Transition.ABSENT
                     && last.timeMillis() > maintenanceEndMillis;
         }
-        return (event.getType() == EventType.EVENT_TYPE_INSTANCE_EXPIRED && event.hasMaintenance())
-                || event.getPast().getInstance().getOverrides().getMaintenance();
+        return event.getType() == EventType.EVENT_TYPE_INSTANCE_EXPIRED
+                ? event.hasMaintenance()
+                : event.getPast().getInstance().getOverrides().getMaintenance();
     }
 
     /** Sets the present, and forgets what is a day older. A wrong clock of this node moves it by an hour at most. */

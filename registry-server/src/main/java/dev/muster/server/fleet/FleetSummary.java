@@ -27,12 +27,13 @@ public final class FleetSummary {
         }
         Page<NameCount> namespaces =
                 NameCounts.byName(all.stream().map(service -> service.name().namespace()));
-        Page<LossGroup> groups = LossGroups.worst(view, request.getNamespace());
+        List<Tally<String>> hosts = HostList.hosts(view, services, request.getNamespace());
+        Page<LossGroup> groups = LossGroups.worst(view, request.getNamespace(), services, hosts);
         return SummarizeFleetResponse.newBuilder()
                 .setHeader(view.header())
                 .setCoverage(view.journal().coverage())
                 .setServices(Tally.conditions(services))
-                .setHosts(Tally.conditions(HostList.hosts(view, services, request.getNamespace())))
+                .setHosts(Tally.conditions(hosts))
                 .setCounts(Tally.count(view, items, losses))
                 .addAllNamespaces(namespaces.entries())
                 .setNamespacesTotal(namespaces.total())

@@ -67,6 +67,7 @@ public final class HostList {
         FleetHost.Builder described = FleetHost.newBuilder()
                 .setHost(host.name())
                 .setCondition(host.condition())
+                .setMinor(host.trouble().isMinor())
                 .setCounts(host.counts())
                 .setServices(services.size())
                 .setServicesDown((int) services.stream().filter(view::isDown).count())

@@ -41,7 +41,8 @@ public final class LaneList {
                         .filter(course ->
                                 course.getValue().draw(view, knownFrom, to).isPresent())
                         .toList(),
-                course -> new Place(0, course.getKey()),
+                course ->
+                        new Place(request.getTroubleFirst() ? course.getValue().rank(view) : 0, course.getKey()),
                 request.getPageToken(),
                 request.getPageSize(),
                 course -> course.getValue()
@@ -80,6 +81,18 @@ public final class LaneList {
         private final List<Transition> newestFirst = new ArrayList<>(0);
         private Inventory.@Nullable Item item;
         private @Nullable Loss loss;
+
+        /** Lower for worse trouble in the present. */
+        int rank(VisibleFleet view) {
+            if (item == null) {
+                return loss != null && view.counts(loss) ? 0 : 3;
+            }
+            return switch (InstanceState.of(view, item)) {
+                case LOST, DOWN, FAILING -> 1;
+                case HELD -> 2;
+                case SERVING, ZERO_WEIGHT, STARTING, DRAINING, MAINTENANCE -> 3;
+            };
+        }
 
         /** Returns nothing if the lane is empty. */
         Optional<LaneDrawing> draw(VisibleFleet view, long from, long to) {

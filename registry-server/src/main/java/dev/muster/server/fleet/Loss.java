@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
+import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
 import dev.muster.v1.ExplanationReason;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lease the lease that has expired; 0 if only a keeper has reported the end
  * @param acknowledgedBy null while the loss counts
- * @param inMaintenance whether it does not count because of maintenance
+ * @param inMaintenance whether it does not count because of maintenance that has not ended
  */
 record Loss(
         InstanceName name,
@@ -44,6 +45,17 @@ record Loss(
         return isPlanned && counts()
                 ? new Loss(name, timeMillis, lease, reason, cause, profile, MAINTENANCE, true)
                 : this;
+    }
+
+    Loss unexcused() {
+        return new Loss(name, timeMillis, lease, reason, cause, profile, null, false);
+    }
+
+    boolean isIn(Scope scope) {
+        return scope.isHost()
+                ? profile.hosts().contains(scope.host())
+                : scope.service().equals(name.service())
+                        && (scope.id().isEmpty() || scope.id().equals(name.id()));
     }
 
     Loss with(Profile last) {

@@ -1,18 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import dev.muster.core.Limits;
 import dev.muster.core.name.ServiceName;
+import dev.muster.status.Trouble;
 import dev.muster.v1.LossGroup;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Groups the losses that count by their likely cause: a host that has lost several instances, or else their service. Stateless. */
 final class LossGroups {
+    private static final String HOST = "host:";
+
     private LossGroups() {}
 
     /** Returns the losses of each group, the oldest one first. */
@@ -25,22 +32,44 @@ final class LossGroups {
         return losses.stream().collect(Collectors.groupingBy(loss -> {
             String host = loss.profile().host();
             return !host.isEmpty() && hosts.count(host) > 1
-                    ? "host:" + host
+                    ? HOST + host
                     : "service:" + loss.name().service();
         }));
     }
 
-    static Page<LossGroup> worst(VisibleFleet view, String namespace) {
+    /** The services and hosts are those of the namespace. */
+    static Page<LossGroup> worst(
+            VisibleFleet view, String namespace, List<Tally<ServiceName>> services, List<Tally<String>> hosts) {
+        Map<ServiceName, Trouble> ofServices = withLosses(services);
+        Map<String, Trouble> ofHosts = withLosses(hosts);
         List<LossGroup> groups = new ArrayList<>();
-        of(view, namespace).forEach((name, losses) -> groups.add(describe(view, name, losses)));
+        of(view, namespace).forEach((name, losses) -> {
+            List<Trouble> troubles = new ArrayList<>();
+            losses.forEach(loss ->
+                    troubles.add(requireNonNull(ofServices.get(loss.name().service()))));
+            if (name.startsWith(HOST)) {
+                troubles.add(requireNonNull(ofHosts.get(name.substring(HOST.length()))));
+            }
+            groups.add(describe(view, name, losses)
+                    .setCondition(Collections.min(troubles, Comparator.comparingLong(Trouble::rank))
+                            .condition())
+                    .setMinor(troubles.stream().allMatch(Trouble::isMinor))
+                    .build());
+        });
         return Page.of(groups, LossGroups::place, "", Limits.DEFAULT_PAGE_SIZE, group -> group);
+    }
+
+    private static <N> Map<N, Trouble> withLosses(List<Tally<N>> all) {
+        return all.stream()
+                .filter(each -> !each.losses().isEmpty())
+                .collect(Collectors.toMap(Tally::name, Tally::trouble));
     }
 
     private static Place place(LossGroup group) {
         return new Place(-((long) group.getServicesDown() << Integer.SIZE) - group.getLost(), group.getGroup());
     }
 
-    private static LossGroup describe(VisibleFleet view, String name, List<Loss> losses) {
+    private static LossGroup.Builder describe(VisibleFleet view, String name, List<Loss> losses) {
         Loss newest = losses.get(losses.size() - 1);
         List<ServiceName> services =
                 losses.stream().map(loss -> loss.name().service()).distinct().toList();
@@ -63,6 +92,6 @@ final class LossGroups {
             group.setNamespace(services.get(0).namespace())
                     .setService(services.get(0).service());
         }
-        return group.build();
+        return group;
     }
 }

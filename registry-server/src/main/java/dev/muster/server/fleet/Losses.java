@@ -5,6 +5,7 @@ import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.system.SystemNames;
+import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.history.KeeperReport;
@@ -13,9 +14,11 @@ import dev.muster.v1.ExplanationReason;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The losses that follow from a series of events. The report of a keeper can arrive while its instance is registered; {@link VisibleFleet}
@@ -88,6 +91,19 @@ final class Losses {
         } else if (lease == 0) {
             remove(name);
         }
+    }
+
+    /** The instances that have not returned during their maintenance are missed from now on. Returns their losses. */
+    List<Loss> endMaintenance(Scope scope) {
+        Stream<Loss> candidates = scope.id().isEmpty()
+                ? byName.values().stream()
+                : Stream.ofNullable(byName.get(new InstanceName(scope.service(), scope.id())));
+        List<Loss> missed = candidates
+                .filter(loss -> loss.inMaintenance() && loss.isIn(scope))
+                .map(Loss::unexcused)
+                .toList();
+        missed.forEach(this::store);
+        return missed;
     }
 
     private void keeperLost(long lease) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
+import com.google.common.collect.Iterables;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.FleetService;
 import dev.muster.v1.ListFleetServicesRequest;
@@ -11,23 +12,27 @@ import java.util.function.Predicate;
 
 /** Lists services with their instances and losses. Stateless. */
 public final class ServiceList {
+    private static final int SHOWN_IDS = 3;
+
     private ServiceList() {}
 
     public static ListFleetServicesResponse answer(VisibleFleet view, ListFleetServicesRequest request) {
         String text = ServiceName.lowerCase(request.getContains());
         Predicate<ServiceName> scope = VisibleFleet.scope(request.getNamespace(), request.getService())
                 .and(name -> text.isEmpty() || name.toString().contains(text));
+        Search search = new Search(request.getSearch());
         List<Tally<ServiceName>> matching = view.services(scope).stream()
                 .filter(service -> !request.getChecked() || service.counts().getChecks() > 0)
                 .filter(service -> request.getHost().isEmpty()
                         || service.profiles().anyMatch(profile -> profile.isAt(request.getHost())))
+                .filter(search::finds)
                 .toList();
         Page<FleetService> page = Page.of(
                 Tally.select(matching, request.getConditionsList()),
                 service -> service.place(request.getOrder()),
                 request.getPageToken(),
                 request.getPageSize(),
-                service -> describe(view, service, request.getStripSecondsList()));
+                service -> describe(view, service, search.ids(service), request.getStripSecondsList()));
         return ListFleetServicesResponse.newBuilder()
                 .setHeader(view.header())
                 .setCoverage(view.journal().coverage())
@@ -38,7 +43,8 @@ public final class ServiceList {
                 .build();
     }
 
-    private static FleetService describe(VisibleFleet view, Tally<ServiceName> service, List<Integer> stripSeconds) {
+    private static FleetService describe(
+            VisibleFleet view, Tally<ServiceName> service, List<String> found, List<Integer> stripSeconds) {
         List<Profile> profiles =
                 service.items().stream().map(Inventory.Item::profile).toList();
         Page<NameCount> versions = NameCounts.mostFrequent(profiles.stream().map(Profile::version));
@@ -48,6 +54,9 @@ public final class ServiceList {
                 .setNamespace(service.name().namespace())
                 .setService(service.name().service())
                 .setCondition(service.condition())
+                .setMinor(service.trouble().isMinor())
+                .addAllFound(Iterables.limit(found, SHOWN_IDS))
+                .setFoundTotal(found.size())
                 .setCounts(service.counts())
                 .addAllVersions(versions.entries())
                 .setVersionsTotal(versions.total())

@@ -4,6 +4,7 @@ package dev.muster.server.fleet;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import dev.muster.server.check.CheckState;
+import dev.muster.status.Trouble;
 import dev.muster.v1.Condition;
 import dev.muster.v1.ConditionCounts;
 import dev.muster.v1.FleetOrder;
@@ -26,12 +27,6 @@ record Tally<N>(
         List<Loss> losses,
         InstanceCounts counts,
         @Nullable MaintenanceRecord maintenance) {
-    private static final List<Condition> WORST_FIRST = List.of(
-            Condition.CONDITION_DOWN,
-            Condition.CONDITION_DEGRADED,
-            Condition.CONDITION_MAINTENANCE,
-            Condition.CONDITION_HEALTHY);
-
     static <N> Tally<N> of(
             VisibleFleet view,
             N name,
@@ -90,6 +85,8 @@ record Tally<N>(
                 .setDegraded(conditions.count(Condition.CONDITION_DEGRADED))
                 .setHealthy(conditions.count(Condition.CONDITION_HEALTHY))
                 .setMaintenance(conditions.count(Condition.CONDITION_MAINTENANCE))
+                .setMinor((int)
+                        all.stream().filter(each -> each.trouble().isMinor()).count())
                 .build();
     }
 
@@ -114,9 +111,12 @@ record Tally<N>(
         return doubts > 0 || called < expected ? Condition.CONDITION_DEGRADED : Condition.CONDITION_HEALTHY;
     }
 
+    Trouble trouble() {
+        return new Trouble(condition(), counts);
+    }
+
     Place place(FleetOrder order) {
-        long rank = ((WORST_FIRST.indexOf(condition()) + 1L) << Integer.SIZE) - counts.getLost() - counts.getHeld();
-        return new Place(order == FleetOrder.FLEET_ORDER_NAME ? 0 : rank, name.toString());
+        return new Place(order == FleetOrder.FLEET_ORDER_NAME ? 0 : trouble().rank(), name.toString());
     }
 
     /** Of instances and losses. */

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The newest transitions of all services. Taking them back from the present state gives each earlier one. Not thread-safe. */
@@ -54,6 +55,10 @@ final class Timeline {
     /** All transitions after this time are known. */
     long knownFrom() {
         return knownFrom;
+    }
+
+    Stream<Transition> oldestFirst() {
+        return all.stream();
     }
 
     Iterable<Transition> newestFirst(ServiceName service) {

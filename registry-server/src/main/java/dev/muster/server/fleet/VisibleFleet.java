@@ -35,6 +35,7 @@ public final class VisibleFleet {
     private final RegistryState state;
     private final Header header;
     private final String identity;
+    private final boolean seesAll;
     private final Inventory inventory;
     private final FleetHistory journal;
     private final RunningCheckers checkers;
@@ -43,6 +44,17 @@ public final class VisibleFleet {
     private final Supplier<Set<ServiceName>> withLosses;
 
     VisibleFleet(RegistryState state, Header header, String identity, Inventory inventory, FleetHistory journal) {
+        this(state, header, identity, false, inventory, journal);
+    }
+
+    private VisibleFleet(
+            RegistryState state,
+            Header header,
+            String identity,
+            boolean seesAll,
+            Inventory inventory,
+            FleetHistory journal) {
+        this.seesAll = seesAll;
         this.state = state;
         this.header = header;
         this.identity = identity;
@@ -70,6 +82,11 @@ public final class VisibleFleet {
                 .toList();
     }
 
+    /** For answers that contain no name. */
+    VisibleFleet unrestricted() {
+        return new VisibleFleet(state, header, identity, true, inventory, journal);
+    }
+
     Header header() {
         return header;
     }
@@ -83,9 +100,7 @@ public final class VisibleFleet {
         Map<ServiceName, List<Loss>> lost = losses(scope)
                 .filter(this::isListed)
                 .collect(Collectors.groupingBy(loss -> loss.name().service(), HashMap::new, Collectors.toList()));
-        scopesInMaintenance()
-                .filter(each -> !each.isHost() && each.id().isEmpty())
-                .map(Scope::service)
+        servicesInMaintenance()
                 .filter(name -> scope.test(name) && allows(Permission.PERMISSION_READ, name))
                 .forEach(name -> lost.putIfAbsent(name, List.of()));
         List<Tally<ServiceName>> services = new ArrayList<>();
@@ -111,6 +126,24 @@ public final class VisibleFleet {
     /** In canonical form. */
     Stream<String> hostsInMaintenance() {
         return scopesInMaintenance().filter(Scope::isHost).map(Scope::host);
+    }
+
+    /** Those with maintenance of their own, and those of which an instance has left during maintenance that still lasts. */
+    private Stream<ServiceName> servicesInMaintenance() {
+        if (state.maintenance().isEmpty()) {
+            return Stream.of();
+        }
+        return Stream.concat(
+                scopesInMaintenance()
+                        .filter(each -> !each.isHost() && each.id().isEmpty())
+                        .map(Scope::service),
+                journal.timeline()
+                        .oldestFirst()
+                        .filter(each -> each.isPlanned() && each.after() == Transition.ABSENT)
+                        .filter(each -> state.maintenance()
+                                        .covering(each.name(), each.profile().hosts())
+                                != null)
+                        .map(each -> each.name().service()));
     }
 
     private Stream<Scope> scopesInMaintenance() {
@@ -210,6 +243,6 @@ public final class VisibleFleet {
     }
 
     private boolean allows(Permission permission, ServiceName name) {
-        return state.access().allows(identity, permission, new Resource(name.namespace(), name.service()));
+        return seesAll || state.access().allows(identity, permission, new Resource(name.namespace(), name.service()));
     }
 }

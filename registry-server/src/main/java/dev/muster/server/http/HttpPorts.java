@@ -63,6 +63,7 @@ public final class HttpPorts implements AutoCloseable {
                     rpc.version(),
                     calls::status,
                     metrics,
+                    rpc.services().metrics()::census,
                     probes,
                     clients,
                     new BridgeRoutes(bridges, clients));

@@ -3,6 +3,7 @@ package dev.muster.server.http;
 
 import com.google.common.base.Suppliers;
 import dev.muster.bridge.BridgeCaller;
+import dev.muster.server.fleet.Census;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
 import dev.muster.server.replica.CatchUp;
@@ -28,6 +29,7 @@ public final class HttpRoutes {
      * @param calls executes the calls of the API
      * @param version the version of this release
      * @param status asks the node at this address for its status
+     * @param census counts the services that this principal may read
      * @param otherPaths answers requests for paths that are not in the API
      */
     public static Router all(
@@ -35,6 +37,7 @@ public final class HttpRoutes {
             String version,
             Function<String, CompletableFuture<StatusResponse>> status,
             MetricsPage metrics,
+            Function<String, CompletableFuture<Census>> census,
             Probes probes,
             LocalClients clients,
             Router.Handler otherPaths) {
@@ -42,6 +45,7 @@ public final class HttpRoutes {
         // Created for the first reader, because it would delay the start of the node.
         Supplier<Response> openApi = Suppliers.memoize(() -> Response.json(OpenApi.document(api, version)));
         List<Router.Route> routes = new ArrayList<>(MonitoringRoutes.create(metrics, probes));
+        routes.add(MonitoringRoutes.services(clients, census));
         routes.add(Router.Route.of(
                 HttpMethod.GET, "/v1/openapi.json", (exchange, variables) -> exchange.respond(openApi.get())));
         api.forEach(route -> routes.add(route.route()));

@@ -2,10 +2,13 @@
 package dev.muster.server.http;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.muster.server.fleet.Census;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
 import dev.muster.server.metrics.Probes.Check;
+import dev.muster.server.metrics.ServicesPage;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.rpc.LocalClients;
 import dev.muster.v1.Reason;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -14,16 +17,18 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The paths for monitoring systems: {@code /metrics}, {@code /livez} and {@code /readyz}. They need no permission. */
+/** The paths for monitoring systems: {@code /metrics}, {@code /livez} and {@code /readyz}. They need no permission, unlike {@link #services}. */
 final class MonitoringRoutes {
     private static final int MAX_WAITING = 100;
 
@@ -52,6 +57,24 @@ final class MonitoringRoutes {
         Router.Route page =
                 Router.Route.of(HttpMethod.GET, "/metrics", (exchange, variables) -> respond(exchange, metrics));
         return Stream.concat(Stream.of(page), probes(probes).stream()).toList();
+    }
+
+    /**
+     * The metrics of each service that the client may read. They come from the state of this node, however old it is, but not before the node
+     * has caught up after its start.
+     */
+    static Router.Route services(LocalClients clients, Function<String, CompletableFuture<Census>> census) {
+        return Router.Route.of(HttpMethod.GET, "/metrics/services", (exchange, variables) -> {
+            String identity = clients.client(exchange.caller()).view().identity();
+            var unused = census.apply(identity).whenComplete((counted, failure) -> {
+                if (failure == null) {
+                    exchange.respond(new Response(
+                            HttpResponseStatus.OK, ServicesPage.CONTENT_TYPE, ServicesPage.of(counted), Map.of()));
+                } else {
+                    exchange.fail(failure);
+                }
+            });
+        });
     }
 
     static List<Router.Route> probes(Probes probes) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface MetricsPage {
     /**
-     * Renders the current values. Takes milliseconds; never waits for a disk or another node.
+     * Renders the current values. Waits for the totals of the fleet at most 200 ms, and never for another node.
      *
      * @param accept the header {@code Accept} of the request; null if it has none
      */

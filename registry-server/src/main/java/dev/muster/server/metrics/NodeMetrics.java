@@ -5,6 +5,11 @@ import dev.muster.bridge.RunningCheckers;
 import dev.muster.core.RegistryState;
 import dev.muster.server.backup.BackupFolders;
 import dev.muster.server.check.CheckCensus;
+import dev.muster.server.fleet.Census;
+import dev.muster.server.fleet.Fleet;
+import dev.muster.server.fleet.VisibleFleet;
+import dev.muster.server.replica.ReplicaException;
+import dev.muster.v1.Reason;
 import dev.muster.v1.StatusResponse;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Info;
@@ -13,8 +18,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All metrics of a node. Components record their measurements here; the {@link #page} shows them. Every series exists from
@@ -38,6 +46,7 @@ public final class NodeMetrics {
     private volatile Supplier<Map<String, Instant>> certificates = Map::of;
     private volatile IntSupplier keepers = () -> 0;
     private volatile Supplier<RegistryState> state = RegistryState::empty;
+    private volatile @Nullable Fleet fleet;
 
     /** {@code version} is the release of this node. */
     public NodeMetrics(String version) {
@@ -98,6 +107,7 @@ public final class NodeMetrics {
         addAbsences(factory);
         SiteGauges.add(factory, () -> state.get());
         registry.register(status);
+        registry.register(new FleetGauges(() -> census("", Census::ofAll), System::nanoTime));
         Info.builder()
                 .name("muster_build_info")
                 .help("The release of this node.")
@@ -150,6 +160,29 @@ public final class NodeMetrics {
     /** The page that Prometheus reads. */
     public MetricsPage page() {
         return page;
+    }
+
+    /** Counts the services that this principal may read, for the {@link ServicesPage}. */
+    public CompletableFuture<Census> census(String identity) {
+        return census(identity, Census::of);
+    }
+
+    private CompletableFuture<Census> census(String identity, Function<VisibleFleet, Census> count) {
+        Fleet started = fleet;
+        if (started == null) {
+            return CompletableFuture.failedFuture(
+                    ReplicaException.of(Reason.REASON_UNAVAILABLE, "this node is starting; ask another one"));
+        }
+        try {
+            return started.read(identity, -1, count);
+        } catch (ReplicaException busy) {
+            return CompletableFuture.failedFuture(busy);
+        }
+    }
+
+    /** Shows the services and hosts of this fleet from now on. */
+    public void followFleet(Fleet current) {
+        fleet = current;
     }
 
     /** Shows this status from now on. It is requested once for each page. */

@@ -284,6 +284,10 @@ final class FleetListsTest extends FleetFixture {
                 .extracting(LossGroup::getLost, LossGroup::getMayChange, LossGroup::getPermitted)
                 .containsExactly(tuple(2, false, 1));
         assertThat(hosts()).extracting(FleetHost::getHost).containsExactly("h");
+        assertThat(names(query().setSearch("hidden"))).isEmpty();
+        assertThat(read(Census::of).services()).hasSize(2);
+        assertThat(read(Census::of).hosts()).extracting(Census.Row::name).containsExactly("h");
+        assertThat(read(Census::ofAll).services()).hasSize(3);
         assertThatThrownBy(() -> read(view -> LaneList.answer(
                         view,
                         ListLanesRequest.newBuilder()

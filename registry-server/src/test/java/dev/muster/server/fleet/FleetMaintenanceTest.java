@@ -66,18 +66,59 @@ final class FleetMaintenanceTest extends FleetFixture {
     }
 
     @Test
-    void lossDuringMaintenanceNeverCounts() {
+    void lossDuringMaintenanceCountsAfterTheEndUnlessTheInstanceHasReturned() {
         long lease = leased("h1", "web/1", "muster/keeper/h1");
         start(HOST);
+        pass(1);
         expire(lease);
 
         assertThat(conditions()).containsExactly("web MAINTENANCE", "keeper MAINTENANCE");
-        end(HOST);
         assertThat(summary().getCounts().getLost()).isZero();
         assertThat(losses(ListLossesRequest.newBuilder())).isEmpty();
         assertThat(losses(ListLossesRequest.newBuilder().setAll(true)))
                 .extracting(LostInstance::getInMaintenance, LostInstance::getAcknowledged)
                 .containsExactly(tuple(true, true), tuple(true, true));
+
+        leased("h1", "muster/keeper/h1");
+        pass(1);
+        end(HOST);
+        pass(1);
+
+        assertThat(conditions()).containsExactly("web DOWN", "keeper HEALTHY");
+        assertThat(text(lanes("web").getLanes(0))).isEqualTo("0-1 MAINTENANCE @h1, 2-3 LOST @h1");
+        acknowledge("web/1", 0);
+        assertThat(conditions()).containsExactly("keeper HEALTHY");
+    }
+
+    @Test
+    void lossCountsOnlyWhenTheLastMaintenanceThatCoversItHasEnded() {
+        MaintenanceScope one = WEB.toBuilder().setId("1").build();
+        long both = leased("h1", "web/1", "api/1");
+        long other = leased("h2", "web/2");
+        List.of(HOST, WEB, one).forEach(this::start);
+        expire(both);
+        expire(other);
+
+        end(WEB);
+        assertThat(losses(ListLossesRequest.newBuilder()))
+                .extracting(LostInstance::getHost)
+                .containsExactly("h2");
+        end(HOST);
+        assertThat(summary().getCounts().getLost()).isEqualTo(2);
+        end(one);
+        assertThat(summary().getCounts().getLost()).isEqualTo(3);
+    }
+
+    @Test
+    void serviceThatWasStoppedDuringTheMaintenanceOfItsHostIsListedUntilTheEnd() {
+        leased("h1", "web/1", "before/1");
+        deregister("before/1");
+        start(HOST);
+        deregister("web/1");
+
+        assertThat(conditions()).containsExactly("web MAINTENANCE");
+        end(HOST);
+        assertThat(conditions()).isEmpty();
     }
 
     @Test
@@ -106,12 +147,13 @@ final class FleetMaintenanceTest extends FleetFixture {
         List.of("web/1", "web/2", "web/3").forEach(this::deregister);
         report("web/2", "gave_up");
         pass(1);
+        assertThat(losses(ListLossesRequest.newBuilder())).isEmpty();
         end(HOST);
         report("web/3", "gave_up");
 
         assertThat(losses(ListLossesRequest.newBuilder()))
                 .extracting(loss -> loss.getKey().getId())
-                .containsExactly("3");
+                .containsExactlyInAnyOrder("1", "2", "3");
     }
 
     @Test

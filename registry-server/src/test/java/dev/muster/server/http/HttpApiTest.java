@@ -85,6 +85,7 @@ final class HttpApiTest {
                         "1.0",
                         address -> CompletableFuture.failedFuture(new IOException("no route to " + address)),
                         accept -> new Page("text/plain", "up 1\n".getBytes(StandardCharsets.UTF_8)),
+                        node.server.services().metrics()::census,
                         probes,
                         new LocalClients(node.server, catchUp),
                         Router.NOT_FOUND));
@@ -666,6 +667,7 @@ final class HttpApiTest {
                 "/v1/services/scraped/a",
                 ENDPOINT.replace("\"http\",\"protocol", "\"metrics\",\"protocol") + ",\"zone\":\"z1\"}");
         assertError(send("GET", "/v1/prometheus/services", ""), 503, "UNAVAILABLE");
+        assertError(send("GET", "/metrics/services", ""), 503, "UNAVAILABLE");
         ready = true;
         JsonArray targets = JsonParser.parseString(
                         send("GET", "/v1/prometheus/services", "").body())
@@ -680,6 +682,7 @@ final class HttpApiTest {
         assertThat(send("GET", "/v1/prometheus/services", "").body())
                 .as("without a leader")
                 .isNotEqualTo("[]\n");
+        assertThat(send("GET", "/metrics/services", "").body()).contains("service=\"scraped\",state=\"serving\"} 1\n");
     }
 
     @Test

@@ -85,6 +85,7 @@ final class HttpsTest {
                         accept -> {
                             throw new UnsupportedOperationException();
                         },
+                        node.server.services().metrics()::census,
                         new NoProbes(),
                         new LocalClients(node.server, new CatchUp()),
                         Router.NOT_FOUND));

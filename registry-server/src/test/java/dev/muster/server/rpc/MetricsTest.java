@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.system.SystemNames;
+import dev.muster.server.metrics.ServicesPage;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.RegisterRequest;
@@ -71,6 +72,29 @@ final class MetricsTest {
                 .containsEntry("muster_tls_certificate_expiry_timestamp_seconds{use=\"node\"}", 0.0)
                 .containsEntry("muster_build_info{version=\"1.0-test\"}", 1.0));
         assertThat(series().keySet()).isEqualTo(before);
+    }
+
+    @Test
+    void servicesAndHostsAreCountedInTotalAndByName() {
+        registerBackup("a", Status.STATUS_DOWN, Map.of());
+        registerBackup("b", Status.STATUS_DOWN, Map.of());
+        node.registry().register(Replicas.register("orders", "a", 0));
+
+        await().untilAsserted(() -> assertThat(series())
+                .containsEntry("muster_fleet_services{condition=\"down\"}", 1.0)
+                .containsEntry("muster_fleet_services{condition=\"healthy\"}", 1.0)
+                .containsEntry("muster_fleet_hosts{condition=\"degraded\"}", 1.0)
+                .containsEntry("muster_fleet_instances{state=\"down\"}", 2.0)
+                .containsEntry("muster_fleet_instances{state=\"lost\"}", 0.0)
+                .containsEntry("muster_fleet_losses_complete", 1.0));
+        assertThat(page()).doesNotContain("orders");
+        assertThat(servicesPage().lines().filter(line -> line.startsWith("muster_service_")))
+                .containsExactlyInAnyOrder(
+                        "muster_service_condition{namespace=\"default\",service=\"orders\",condition=\"healthy\"} 1",
+                        "muster_service_condition{namespace=\"muster\",service=\"backup\",condition=\"down\"} 1",
+                        "muster_service_instances{namespace=\"default\",service=\"orders\",state=\"serving\"} 1",
+                        "muster_service_instances{namespace=\"muster\",service=\"backup\",state=\"serving\"} 0",
+                        "muster_service_instances{namespace=\"muster\",service=\"backup\",state=\"down\"} 2");
     }
 
     @Test
@@ -170,7 +194,7 @@ final class MetricsTest {
     @Test
     void rulesAndDashboardUseMetricsThatExist() throws IOException {
         addSite();
-        String page = page();
+        String page = page() + servicesPage();
         for (String file : List.of("alerts.yml", "dashboard.json")) {
             Set<String> used = USED_METRIC
                     .matcher(Files.readString(MONITORING.resolve(file)))
@@ -187,7 +211,11 @@ final class MetricsTest {
     @Test
     void manualListsAllMetrics() throws IOException {
         addSite();
-        String page = page();
+        assertListed(page());
+        assertListed(servicesPage());
+    }
+
+    private static void assertListed(String page) throws IOException {
         Matcher metric = TYPE.matcher(page);
         StringBuilder rows = new StringBuilder();
         while (metric.find()) {
@@ -239,6 +267,13 @@ final class MetricsTest {
 
     private String page() {
         return new String(node.metrics.page().render(null).body(), StandardCharsets.UTF_8);
+    }
+
+    private String servicesPage() {
+        return ServicesPage.of(node.metrics.census("").join())
+                .collect(Integer.MAX_VALUE)
+                .orElseThrow()
+                .toStringUtf8();
     }
 
     /** The series of the registry with their values. Those of the JVM depend on its garbage collector. */

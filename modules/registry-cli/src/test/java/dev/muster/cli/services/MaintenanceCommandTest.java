@@ -195,6 +195,17 @@ final class MaintenanceCommandTest {
     }
 
     @Test
+    void listsOfHealthBeginWithTheLargestShareThatDoesNotServe() {
+        for (String id : List.of("x", "y")) {
+            run("services register pay/" + id + " --endpoint http://beta:80 --status down");
+        }
+        run("services register orders/x --endpoint http://alpha:80 --status down");
+
+        assertThat(run("services ls --health -w simple").data()).matches("default\tpay\t.*\ndefault\torders\t.*\n");
+        assertThat(run("hosts ls --troubled -w simple").data()).matches("beta\t.*\nalpha\t.*\n");
+    }
+
+    @Test
     void doctorIgnoresTheChecksOfInstancesInMaintenance() {
         registry.client.writeAllDirect(List.of(
                 Change.register(ServiceInstance.of("checker.default", "c1")

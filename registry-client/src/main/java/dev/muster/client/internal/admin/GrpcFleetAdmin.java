@@ -10,6 +10,7 @@ import dev.muster.client.internal.event.EventMapper;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.InstanceMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.status.Trouble;
 import dev.muster.v1.AcknowledgeLossesRequest;
 import dev.muster.v1.Coverage;
 import dev.muster.v1.FleetGrpc;
@@ -30,13 +31,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /** Calls the service {@code Fleet}. Reads lists by name and sorts them itself, so that an entry that changes appears once. Thread-safe. */
 public final class GrpcFleetAdmin implements FleetAdmin {
     private static final int PAGE_SIZE = 1_000;
     private static final int LOSSES_PER_WRITE = 128;
-    private static final Comparator<Health> WORST_FIRST =
-            Comparator.comparingInt(GrpcFleetAdmin::rank).thenComparingInt(health -> -health.lost() - health.held());
 
     private record Page<T>(Header header, Coverage coverage, List<T> entries, String next) {}
 
@@ -57,16 +57,14 @@ public final class GrpcFleetAdmin implements FleetAdmin {
                 .setOrder(FleetOrder.FLEET_ORDER_NAME)
                 .setPageSize(PAGE_SIZE)
                 .setRead(MessageMapper.read(consistency));
-        return readAll(Comparator.comparing(Service::health, WORST_FIRST), token -> {
-            var page = blocking.awaitRead(calls.read(
-                    FleetGrpc.getListServicesMethod(),
-                    request.setPageToken(token).build()));
-            return new Page<>(
-                    page.getHeader(),
-                    page.getCoverage(),
-                    page.getServicesList().stream().map(GrpcFleetAdmin::service).toList(),
-                    page.getNextPageToken());
-        });
+        return readAll(
+                each -> new Trouble(each.getCondition(), each.getCounts()).rank(), GrpcFleetAdmin::service, token -> {
+                    var page = blocking.awaitRead(calls.read(
+                            FleetGrpc.getListServicesMethod(),
+                            request.setPageToken(token).build()));
+                    return new Page<>(
+                            page.getHeader(), page.getCoverage(), page.getServicesList(), page.getNextPageToken());
+                });
     }
 
     @Override
@@ -76,15 +74,14 @@ public final class GrpcFleetAdmin implements FleetAdmin {
                 .setOrder(FleetOrder.FLEET_ORDER_NAME)
                 .setPageSize(PAGE_SIZE)
                 .setRead(MessageMapper.read(consistency));
-        return readAll(Comparator.comparing(Host::health, WORST_FIRST), token -> {
-            var page = blocking.awaitRead(calls.read(
-                    FleetGrpc.getListHostsMethod(), request.setPageToken(token).build()));
-            return new Page<>(
-                    page.getHeader(),
-                    page.getCoverage(),
-                    page.getHostsList().stream().map(GrpcFleetAdmin::host).toList(),
-                    page.getNextPageToken());
-        });
+        return readAll(
+                each -> new Trouble(each.getCondition(), each.getCounts()).rank(), GrpcFleetAdmin::host, token -> {
+                    var page = blocking.awaitRead(calls.read(
+                            FleetGrpc.getListHostsMethod(),
+                            request.setPageToken(token).build()));
+                    return new Page<>(
+                            page.getHeader(), page.getCoverage(), page.getHostsList(), page.getNextPageToken());
+                });
     }
 
     @Override
@@ -95,13 +92,9 @@ public final class GrpcFleetAdmin implements FleetAdmin {
                 .setHost(host)
                 .setAll(true)
                 .setPageSize(PAGE_SIZE);
-        return readAll(Comparator.comparing(Loss::time).reversed(), token -> {
+        return readAll(each -> -each.getTimeMillis(), GrpcFleetAdmin::loss, token -> {
             ListLossesResponse page = lossPage(request.setPageToken(token));
-            return new Page<>(
-                    page.getHeader(),
-                    page.getCoverage(),
-                    page.getLossesList().stream().map(GrpcFleetAdmin::loss).toList(),
-                    page.getNextPageToken());
+            return new Page<>(page.getHeader(), page.getCoverage(), page.getLossesList(), page.getNextPageToken());
         });
     }
 
@@ -133,9 +126,10 @@ public final class GrpcFleetAdmin implements FleetAdmin {
     }
 
     /** Pages can come from different nodes, so the latest gap of all counts. */
-    private static <T> Report<T> readAll(Comparator<T> order, Function<String, Page<T>> read) {
-        Page<T> last = read.apply("");
-        List<Page<T>> pages = new ArrayList<>(List.of(last));
+    private static <M, T> Report<T> readAll(
+            ToLongFunction<M> rank, Function<M, T> convert, Function<String, Page<M>> read) {
+        Page<M> last = read.apply("");
+        List<Page<M>> pages = new ArrayList<>(List.of(last));
         while (!last.next().isEmpty()) {
             last = read.apply(last.next());
             pages.add(last);
@@ -144,7 +138,8 @@ public final class GrpcFleetAdmin implements FleetAdmin {
                 MessageMapper.position(pages.get(0).header()),
                 pages.stream()
                         .flatMap(page -> page.entries().stream())
-                        .sorted(order)
+                        .sorted(Comparator.comparingLong(rank))
+                        .map(convert)
                         .toList(),
                 pages.stream()
                         .map(Page::coverage)
@@ -199,15 +194,6 @@ public final class GrpcFleetAdmin implements FleetAdmin {
                 counts.getIdleChecks(),
                 counts.getZeroWeight(),
                 counts.getInMaintenance());
-    }
-
-    private static int rank(Health health) {
-        return switch (health.condition()) {
-            case DOWN -> 0;
-            case DEGRADED -> 1;
-            case MAINTENANCE -> 2;
-            case HEALTHY -> 3;
-        };
     }
 
     private static Names names(List<NameCount> names, int total) {

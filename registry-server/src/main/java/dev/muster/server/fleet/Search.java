@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.fleet;
+
+import dev.muster.core.name.HostNames;
+import dev.muster.core.name.ServiceName;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds services and their instances by whatever an operator has at hand. Parses only instances that may match. Immutable. */
+final class Search {
+    /** A URL, or a host with a port. */
+    private static final Pattern ADDRESS = Pattern.compile(
+            "(?:(?<scheme>[a-z][a-z0-9+.-]*)://)?(?:\\[(?<ipv6>[^\\]]+)\\]|(?<host>[^:/=\\[]+))(?::(?<port>[0-9]{1,5}))?(?:/.*)?");
+
+    private final String text;
+
+    /** The host of an address; otherwise the whole text, which may be an IPv6 address in another form. */
+    private final String host;
+
+    /** 0 for any. */
+    private final int port;
+
+    private final Predicate<Inventory.Item> hasEntry;
+
+    Search(String typed) {
+        text = ServiceName.lowerCase(typed);
+        Matcher address = ADDRESS.matcher(text);
+        boolean isAddress =
+                address.matches() && Stream.of("scheme", "ipv6", "port").anyMatch(part -> address.group(part) != null);
+        host = HostNames.canonical(isAddress ? address.group(address.group("host") == null ? "ipv6" : "host") : text);
+        port = isAddress && address.group("port") != null ? Integer.parseInt(address.group("port")) : 0;
+        int sign = typed.indexOf('=');
+        hasEntry = sign > 0 ? withEntry(typed.substring(0, sign), typed.substring(sign + 1)) : item -> false;
+    }
+
+    private static Predicate<Inventory.Item> withEntry(String key, String value) {
+        byte[] wanted = (value.isEmpty() ? key : value).getBytes(StandardCharsets.UTF_8);
+        return item -> {
+            String found = item.instance().mentions(wanted)
+                    ? item.instance().toInstance().getMetadataMap().get(key)
+                    : null;
+            return found != null && (value.isEmpty() || found.equals(value));
+        };
+    }
+
+    boolean finds(Tally<ServiceName> service) {
+        return findsName(service) || matching(service).findAny().isPresent();
+    }
+
+    /** Returns the ids of the instances and losses that match, in natural order. None if the name of the service matches. */
+    List<String> ids(Tally<ServiceName> service) {
+        return findsName(service)
+                ? List.of()
+                : matching(service).sorted(Place::compareNames).toList();
+    }
+
+    private boolean findsName(Tally<ServiceName> service) {
+        return text.isEmpty() || service.name().toString().contains(text);
+    }
+
+    /** A loss has no port and no metadata. */
+    private Stream<String> matching(Tally<ServiceName> service) {
+        return Stream.concat(
+                service.items().stream()
+                        .filter(this::matches)
+                        .map(item -> item.instance().id()),
+                service.losses().stream()
+                        .filter(loss -> mentions(loss.name().id(), loss.profile())
+                                || loss.profile().hosts().contains(host))
+                        .map(loss -> loss.name().id()));
+    }
+
+    private boolean matches(Inventory.Item item) {
+        return mentions(item.instance().id(), item.profile()) || hasEndpoint(item) || hasEntry.test(item);
+    }
+
+    private boolean mentions(String id, Profile profile) {
+        return ServiceName.lowerCase(id).contains(text)
+                || ServiceName.lowerCase(profile.version()).contains(text)
+                || profile.hosts().stream().anyMatch(each -> each.contains(text));
+    }
+
+    private boolean hasEndpoint(Inventory.Item item) {
+        return item.profile().hosts().contains(host)
+                && (port == 0
+                        || item.instance().toInstance().getEndpointsList().stream()
+                                .anyMatch(endpoint ->
+                                        endpoint.getPort() == port && HostNames.same(endpoint.getHost(), host)));
+    }
+}

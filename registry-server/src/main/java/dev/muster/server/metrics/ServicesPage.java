@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.metrics;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import dev.muster.answer.Body;
+import dev.muster.core.name.ServiceName;
+import dev.muster.server.fleet.Census;
+import dev.muster.server.fleet.InstanceState;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Writes the metrics of each service and host in the text format of Prometheus. The library of Prometheus would need all series in memory at
+ * once. Series with the value 0 are left out, except for the state "serving", because most services have no other state. Stateless.
+ */
+public final class ServicesPage {
+    public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    private static final String REVISION = "muster_fleet_revision";
+
+    private ServicesPage() {}
+
+    public static Body of(Census census) {
+        return Body.streamed(
+                Iterables.concat(
+                        List.of(head(REVISION, "The revision of the registry that this page shows.") + REVISION + " "
+                                + census.revision() + "\n"),
+                        families("service", census.services(), ServicesPage::labels),
+                        families("host", census.hosts(), host -> label("host", host))),
+                census.heapBytes());
+    }
+
+    private static <N> Iterable<String> families(String noun, List<Census.Row<N>> rows, Function<N, String> labels) {
+        String condition = "muster_" + noun + "_condition";
+        String instances = "muster_" + noun + "_instances";
+        return Iterables.concat(
+                List.of(head(condition, "1 for the condition that the " + noun + " has.")),
+                Lists.transform(
+                        rows,
+                        row -> line(
+                                condition,
+                                labels.apply(row.name()),
+                                label("condition", FleetLabels.of(row.condition())),
+                                1)),
+                List.of(head(instances, "Instances and losses of the " + noun + " by their state.")),
+                Lists.transform(rows, row -> states(instances, labels.apply(row.name()), row)));
+    }
+
+    private static String states(String metric, String labels, Census.Row<?> row) {
+        return FleetLabels.STATES.stream()
+                .filter(state -> state == InstanceState.SERVING || row.count(state) > 0)
+                .map(state -> line(metric, labels, label("state", FleetLabels.of(state)), row.count(state)))
+                .collect(Collectors.joining());
+    }
+
+    private static String head(String metric, String help) {
+        return "# HELP " + metric + " " + help + "\n# TYPE " + metric + " gauge\n";
+    }
+
+    private static String line(String metric, String names, String label, int value) {
+        return metric + "{" + names + "," + label + "} " + value + "\n";
+    }
+
+    private static String labels(ServiceName name) {
+        return label("namespace", name.namespace()) + "," + label("service", name.service());
+    }
+
+    private static String label(String name, String value) {
+        return name + "=\"" + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + "\"";
+    }
+}
