@@ -149,7 +149,7 @@ final class ConsoleChangesTest {
         browser.click("Close");
         browser.awaitTexts("dialog");
         browser.clickAndConfirm("Drain");
-        browser.awaitText("no majority");
+        browser.awaitText("No majority.");
         assertThat(browser.texts("dialog").get(0))
                 .contains("An earlier one may still take effect")
                 .doesNotContain("Nothing was changed", "Retry-After");

@@ -69,6 +69,11 @@ final class ConsoleMaintenanceTest {
         browser.clickAndConfirm("End maintenance");
         browser.awaitTexts(".plan");
         assertThat(cluster.client().lookup("ledger").instances()).hasSize(1);
+
+        browser.go("services/default/orders");
+        browser.awaitTexts("td.state", "lost", "serves");
+        browser.clickAndConfirm("Acknowledge");
+        browser.awaitText("1 loss is acknowledged.");
     }
 
     @Test

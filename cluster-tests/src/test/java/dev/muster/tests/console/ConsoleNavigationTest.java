@@ -102,8 +102,8 @@ final class ConsoleNavigationTest {
             let searches = 0, polls = 0;
             window.fetch = (url, options) => {
               polls += url === 'v1/cluster';
-              searches += url.includes('contains=');
-              return url.includes('contains=') ? gate.promise.then(() => original(url, options)) : original(url, options);
+              searches += url.includes('search=');
+              return url.includes('search=') ? gate.promise.then(() => original(url, options)) : original(url, options);
             };
             true\
             """);

@@ -93,7 +93,7 @@ final class ConsoleTest {
         Browser browser = open(cluster.node(1), "services/default/checked");
 
         browser.awaitText("its check fails (refused, seen by alpha); no checker of the group default runs its check");
-        browser.awaitText("It returns when its check passes");
+        browser.awaitText("Next: Start muster checker for its group");
         browser.awaitText("1 health check does not run");
         browser.go("checks");
         browser.awaitTexts("td[data-title='Not run']", "1");
@@ -154,7 +154,9 @@ final class ConsoleTest {
                     row.getAsJsonArray().get(1).getAsString());
         }
         assertThat(shown).as("healthy rows say nothing").containsOnlyKeys("missing-2", "missing-3", "missing-5");
-        assertThat(explained(cluster, "missing")).as("the words of the command").containsAllEntriesOf(shown);
+        Map<String, String> words = explained(cluster, "missing");
+        words.replaceAll((id, text) -> text.replaceAll("in its (\\d+)000 ms", "within $1 s"));
+        assertThat(words).as("the words of the command").containsAllEntriesOf(shown);
     }
 
     @Test
@@ -168,7 +170,7 @@ final class ConsoleTest {
         Browser browser = open(cluster.node(1), "services/default/large");
         browser.awaitText("30 of 30 rows");
         assertThat(browser.texts("td.name")).startsWith("large-1", "large-2", "large-3");
-        browser.awaitText("24 of 30 lanes");
+        browser.awaitText("8 of 30 lanes");
         browser.fill("find", "even 10.0.0.1");
         browser.awaitText("5 of 30 rows");
         browser.click("Instance");

@@ -44,6 +44,7 @@ export type Explanation = Key &
     explanation: string;
     registered: boolean;
     inLookup: boolean;
+    checkState?: string;
     event?: LogEvent;
     maintenance?: Maintenance;
   };
@@ -82,7 +83,7 @@ export type HeldLock = {
 };
 
 export type Condition = 'down' | 'degraded' | 'maintenance' | 'healthy';
-export type Conditions = Record<Condition | 'total', number>;
+export type Conditions = Record<Condition | 'total' | 'minor', number>;
 export type Counts = Record<
   | 'instances'
   | 'serving'
@@ -108,9 +109,10 @@ export type Steps = {
   lost: number[];
   planned?: boolean[];
 };
-export type Judged = Counts & { condition: Condition; zones: Names; zonesTotal: number; maintenance?: Maintenance };
+export type Trouble = { condition: Condition; minor: boolean };
+export type Judged = Counts & Trouble & { zones: Names; zonesTotal: number; maintenance?: Maintenance };
 export type Service = ServiceName &
-  Judged & { versions: Names; versionsTotal: number; mayChange: boolean; strips: Steps[] };
+  Judged & { versions: Names; versionsTotal: number; mayChange: boolean; strips: Steps[]; found: string[]; foundTotal: number };
 export type Host = Judged & { host: string; services: number; servicesDown: number };
 export type Listing = { total: number; matching: Conditions; nextPageToken: string; revision: number };
 export type Loss = Key &
@@ -120,6 +122,7 @@ export type Loss = Key &
     mayChange: boolean;
   };
 export type LossGroup = ServiceName &
+  Trouble &
   Record<'group' | 'host' | 'lastLoss' | 'reason' | 'cause', string> & {
     lost: number;
     services: number;
@@ -169,7 +172,7 @@ export type Outcome<T> = { value: T; error?: undefined } | { value?: undefined; 
 /** Data that is read again and again: its last value, when that arrived, and the error if it is not current. */
 export type Reading<T> = { value?: T; readAt?: number; error?: Failure };
 
-export type Severity = 'bad' | 'warn' | 'planned' | 'ok' | 'off';
+export type Severity = 'bad' | 'warn' | 'minor' | 'planned' | 'ok' | 'off';
 export type Judgement = { level: Severity; text: string };
 
 export type Finding = Judgement & {

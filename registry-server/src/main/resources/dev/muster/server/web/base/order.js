@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The order that people expect: a-2 before a-10. */
+/** @import { Severity } from '../types.js' */
 
 /** @typedef {string | number | undefined} Value */
 
@@ -17,3 +18,9 @@ export const compare = (a, b) =>
  */
 export const sortedBy = (items, ...values) =>
   [...items].sort((a, b) => values.reduce((order, value) => order || compare(value(a), value(b)), 0));
+
+/** @type {Severity[]} */
+export const WORST_FIRST = ['bad', 'warn', 'off', 'minor', 'planned', 'ok'];
+
+/** @param {Severity[]} levels */
+export const worstOf = (levels) => WORST_FIRST.find((level) => levels.includes(level));

@@ -104,3 +104,18 @@ export const words = (name) => name.replace(/[-_]/g, ' ');
  * @type {(shown: number, total: number, noun: string) => string}
  */
 export const portion = (shown, total, noun) => `${shown < total ? `${number(shown)} of ` : ''}${count(total, noun)}`;
+
+/**
+ * Shows the time in the cause of an expiry in seconds. The texts in the event log never change.
+ * @param {string} text
+ */
+export const withSeconds = (text) =>
+  text.replace(/(was not (?:heard|renewed)) in its (\d+) ms/, (_, what, millis) => `${what} within ${millis / 1_000} s`);
+
+/**
+ * Makes a sentence of a message of a node. A name at its start keeps its spelling.
+ * @param {string} message
+ */
+export const sentence = (message) =>
+  message.replace(/^(?=(?:no|the|this|there) )./, (first) => first.toUpperCase()) +
+  (/[.?!]$/.test(message) ? '' : '.');

@@ -27,6 +27,9 @@ const HINTS = {
   504: 'look at the page again when the nodes serve',
 };
 
+/** The console says itself that nothing was changed, and when to try again. */
+const SAID_BY_CONSOLE = /(; nothing was executed)?; try again$/;
+
 /** An error of the API. */
 export class ApiError extends Error {
   /**
@@ -34,7 +37,7 @@ export class ApiError extends Error {
    * @param {{message: string, hint?: string, code?: string}} body without a code, it does not come from a node
    */
   constructor(status, { message, hint = '', code }) {
-    super(message.replace(', or send it again in its session', ''));
+    super(message.replace(status === 503 && hint ? SAID_BY_CONSOLE : ', or send it again in its session', ''));
     this.status = status;
     this.hint = hint && (HINTS[status] ?? hint);
     this.needsToken = status === 401 || (status === 403 && !token.get());

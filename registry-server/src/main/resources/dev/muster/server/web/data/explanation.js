@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { withSeconds } from '../base/text.js';
 import { path, read } from './api.js';
 import { withoutMarker } from './incidents.js';
 /** @import { Explanation, ServiceName } from '../types.js' */
@@ -23,7 +24,7 @@ export async function explainSome({ namespace, service, id, at, limit }) {
     ...line,
     namespace,
     service,
-    explanation: withoutMarker(line.explanation),
+    explanation: withSeconds(withoutMarker(line.explanation)),
   }));
   return { lines, omitted, inLookup: omittedInLookup + lines.filter(({ inLookup }) => inLookup).length };
 }

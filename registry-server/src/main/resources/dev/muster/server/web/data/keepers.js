@@ -4,6 +4,7 @@ import { sortedBy } from '../base/order.js';
 import { instanceName } from '../base/text.js';
 import { INSTANCE_EVENTS, newestEvents } from './event-log.js';
 import { explain } from './explanation.js';
+import { listLosses } from './fleet.js';
 import { INCIDENTS, KEEPER_EVENTS } from './incidents.js';
 import { isLost, isRecent, rankOf } from './reasons.js';
 /** @import { Explanation, LogEvent } from '../types.js' */
@@ -25,8 +26,9 @@ const newestOfEach = (newestFirst, nameOf) => [
 
 /** Returns all keepers without their units, trouble first, and the newest incidents. */
 export async function readKeepers() {
-  const [lines, registrations, reports] = await Promise.all([
+  const [lines, { losses }, registrations, reports] = await Promise.all([
     explain(KEEPERS),
+    listLosses(KEEPERS),
     newestEvents(KEEPERS),
     newestEvents({ types: KEEPER_EVENTS }),
   ]);
@@ -41,7 +43,8 @@ export async function readKeepers() {
         (event) =>
           hosts.get(event.session) === line.id && (isRecent(event) || (event.id && event.session === line.lease)),
       );
-      return { ...line, givenUp: newestOfEach(own, unitOf), units: [], isComplete: true };
+      const inMaintenance = losses.some(({ id }) => id === line.id) ? false : undefined;
+      return { ...line, inMaintenance, givenUp: newestOfEach(own, unitOf), units: [], isComplete: true };
     });
   return {
     keepers: sortedBy(

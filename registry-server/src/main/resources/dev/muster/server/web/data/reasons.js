@@ -48,6 +48,15 @@ const CHECKED_STEPS = {
 };
 
 /**
+ * The next steps for a check that does not run, whatever status its instance has kept.
+ * @type {Record<string, string>}
+ */
+const IDLE_CHECK_STEPS = {
+  rejected: 'Correct its check, or add its address to --allow of the checkers. Until then its status stays as it is.',
+  unattended: 'Start muster checker for its group. If one runs, add this service to its option --service.',
+};
+
+/**
  * The declaration of the check that checkers run for an instance, if it has one.
  * @param {Explanation} line
  */
@@ -56,11 +65,11 @@ export const checkOf = ({ lease, metadata }) => !lease && metadata?.['muster.che
 /** @typedef {{reason: string, inMaintenance?: boolean} & Partial<Explanation>} Reasoned an explanation or a loss */
 
 /**
- * Maintenance accounts for an instance that it covers, and for a loss during it.
+ * Maintenance accounts for an instance that it covers. Only the loss knows whether the maintenance still lasts.
  * @param {Reasoned} line
  */
 function reasonOf({ reason, registered, overrides, maintenance, inMaintenance }) {
-  const isExcusedLoss = REASONS[reason]?.[1] === 'bad' && (maintenance || inMaintenance);
+  const isExcusedLoss = REASONS[reason]?.[1] === 'bad' && (inMaintenance ?? maintenance);
   return (registered ? overrides?.maintenance : isExcusedLoss) ? 'maintenance' : reason;
 }
 
@@ -68,7 +77,9 @@ function reasonOf({ reason, registered, overrides, maintenance, inMaintenance })
 export const nextStep = (line) =>
   siteOf(line)
     ? 'Make changes at the site from which it is copied.'
-    : (checkOf(line) && CHECKED_STEPS[line.reason]) || REASONS[reasonOf(line)]?.[2];
+    : IDLE_CHECK_STEPS[line.checkState ?? ''] ||
+      (checkOf(line) && CHECKED_STEPS[line.reason]) ||
+      REASONS[reasonOf(line)]?.[2];
 
 /** @type {(line: Reasoned) => Judgement} */
 export function stateOf(line) {

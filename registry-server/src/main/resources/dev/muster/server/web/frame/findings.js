@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the line at the top says about nodes, services and sites. It is green only if all of them are known to be well. */
 import { html } from '../base/html.js';
-import { sortedBy } from '../base/order.js';
+import { WORST_FIRST, sortedBy } from '../base/order.js';
 import { consoleAt, isProxied, link } from '../base/route.js';
 import { count, localTime, number, timeOfDay } from '../base/text.js';
 import { lacksMajority } from '../data/members.js';
 import { isFailedOver } from '../data/sites.js';
 import { nodeFindings } from './node-findings.js';
-/** @import { Context, Finding, Member } from '../types.js' */
-
-const ORDER = ['bad', 'warn', 'off', 'ok'];
+/** @import { Context, Finding, Member, Summary } from '../types.js' */
 
 /**
  * All nodes serve the same page, so the user can go to another one.
@@ -31,6 +29,28 @@ const disconnected = ({ value, readAt, error }) => ({
   detail: error?.message,
 });
 
+/** @param {number} amount */
+const are = (amount) => count(amount, 'service is', 'services are');
+
+/**
+ * Minor trouble of services is no warning, unless it comes from a host with more trouble.
+ * @type {(summary: Summary) => Finding}
+ */
+function aboutTrouble({ services: { down, degraded, minor }, held, groups }) {
+  const conditions = Object.entries({ down, degraded: degraded - minor, 'slightly degraded': minor })
+    .filter(([, amount]) => amount)
+    .map(([words, amount], index) => `${index ? number(amount) : are(amount)} ${words}`);
+  const isMinor = !down && degraded === minor;
+  const hosts = isMinor ? groups.filter((group) => !group.minor).length : 0;
+  const text = [
+    `${conditions.join(', ')}.`,
+    hosts && `${count(hosts, 'host has', 'hosts have')} lost several instances.`,
+    held && `${count(held, 'instance is', 'instances are')} held.`,
+  ];
+  const level = isMinor && !hosts && !held ? 'minor' : 'warn';
+  return { level: down ? 'bad' : level, text: text.filter(Boolean).join(' '), href: link(['services']), kind: 'services' };
+}
+
 /** @type {(fleet: Context['fleet']) => Finding} */
 function aboutServices({ value, error }) {
   if (error) {
@@ -44,14 +64,8 @@ function aboutServices({ value, error }) {
     return { level: 'off', text: 'Reading the services.' };
   }
   const { total, down, degraded, maintenance } = value.services;
-  /** @param {number} amount */
-  const are = (amount) => count(amount, 'service is', 'services are');
-  const held = value.held ? ` ${count(value.held, 'instance is', 'instances are')} held.` : '';
   if (down || degraded) {
-    const text = down
-      ? `${are(down)} down${degraded ? `, ${number(degraded)} degraded` : ''}.`
-      : `${are(degraded)} degraded.`;
-    return { level: down ? 'bad' : 'warn', text: text + held, href: link(['services']), kind: 'services' };
+    return aboutTrouble(value);
   }
   if (maintenance) {
     const others = total > maintenance ? ' The others are healthy.' : '';
@@ -106,7 +120,7 @@ export function findings({ cluster, fleet, sites }) {
   }
   const services = aboutServices(fleet);
   // Without a leader nothing expires, so good news about services may be old.
-  const isDoubtful = nodes[0].level === 'bad' && services.level === 'ok';
+  const isDoubtful = nodes[0].level === 'bad' && ['ok', 'minor'].includes(services.level);
   const all = [...nodes, ...(isDoubtful ? [] : [services]), ...aboutSites(sites), ...aboutCoverage(fleet)];
-  return sortedBy(all, ({ level }) => ORDER.indexOf(level));
+  return sortedBy(all, ({ level }) => WORST_FIRST.indexOf(level));
 }

@@ -66,7 +66,7 @@ export function Shell(screen) {
     </header>
     <main>
       <${TopLine} ...${context} />
-      <div class="page stack ${isStale ? 'stale' : ''}" key=${subjectOf(route)}
+      <div class="page stack ${isStale ? 'stale' : ''} ${cluster.error ? '' : 'in-contact'}" key=${subjectOf(route)}
         aria-busy=${isBusy}>
         <div class="page-head">
           <div class="title">${page.parents?.(route).map(Link)}<h1 tabindex="-1"><${Literal}

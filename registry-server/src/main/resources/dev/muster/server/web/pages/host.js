@@ -3,7 +3,7 @@
 import { html } from '../base/html.js';
 import { sortedBy } from '../base/order.js';
 import { currentRoute, link } from '../base/route.js';
-import { count, hostAndPort, hostOf, instanceName, portion } from '../base/text.js';
+import { count, hostAndPort, hostOf, instanceName, portion, withSeconds } from '../base/text.js';
 import { listHosts, listLosses } from '../data/fleet.js';
 import { listInstances } from '../data/instance-list.js';
 import { stateOf, statusOf } from '../data/reasons.js';
@@ -72,7 +72,7 @@ const LOSS_COLUMNS = [
   { title: 'State', style: 'state', cell: (loss) => Badge(isAcknowledged(loss) ? ACKNOWLEDGED : stateOf(loss)) },
   { title: 'Lost', value: ({ time }) => time, cell: ({ time }) => Time({ at: time }) },
   textColumn('Version', ({ version }) => version),
-  { ...textColumn('Cause', ({ cause }) => cause), style: 'why' },
+  { ...textColumn('Cause', ({ cause }) => withSeconds(cause)), style: 'why' },
   textColumn('Acknowledged by', (loss) => (isAcknowledged(loss) ? loss.acknowledgedBy : '')),
 ];
 

@@ -39,7 +39,7 @@ export const filters = () => html`<${Field} label="Search keepers" name="name" /
 
 /** @param {Keeper} keeper */
 function state(keeper) {
-  if (!keeper.registered && !keeper.maintenance) {
+  if (!keeper.registered && stateOf(keeper).level !== 'planned') {
     return html`${Badge(stateOf(keeper))}<span
       class="hint">Next: start the keeper on this host. Its units may still run.</span>`;
   }

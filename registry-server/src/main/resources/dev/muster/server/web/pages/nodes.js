@@ -80,11 +80,11 @@ export function view(changes, route, { cluster: { value }, fleet }) {
   // If the permission is not known, the node decides.
   const missing = fleet.value?.mayOperate === false && 'operate';
   return html`
-  <${Card} title="Members" tools=${Action({ label: 'Write a snapshot', change: SNAPSHOT, missing })}>
+  <${Card} title="Members" isAboutNodes tools=${Action({ label: 'Write a snapshot', change: SNAPSHOT, missing })}>
     <${Table} label="Nodes" columns=${columns(value.nodes, missing)} rows=${value.nodes} keyOf=${keyOf} />
   <//>
   <div class="columns even">
-    <${Card} title="Replication"><div class="card-body">${ClusterDiagram(value)}</div><//>
+    <${Card} title="Replication" isAboutNodes><div class="card-body">${ClusterDiagram(value)}</div><//>
     <div class="stack">
       <${FailoverCard} changes=${changes} />
       <${Card} title="Changes"><div class="card-body">${Throughput()}</div><//>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What an operator needs first: totals, losses by cause, the worst services and hosts, and the nodes. */
 import { html } from '../base/html.js';
+import { worstOf } from '../base/order.js';
 import { link } from '../base/route.js';
 import { count, number } from '../base/text.js';
 import { ClusterDiagram } from '../charts/cluster-diagram.js';
@@ -12,7 +13,7 @@ import { listHosts, listServices, summarize } from '../data/fleet.js';
 import { leaderEvents } from '../data/leader-changes.js';
 import { listMaintenance } from '../data/maintenance.js';
 import { Card, Empty, Total } from '../parts/blocks.js';
-import { CONDITION, SERVICE, SERVING, SEVERITIES, STRIPS, serviceName, troubleOf } from '../parts/fleet-columns.js';
+import { CONDITION, SERVICE, SERVING, STRIPS, serviceName, severityOf, troubleOf } from '../parts/fleet-columns.js';
 import { NamespaceSelect } from '../parts/fleet-list.js';
 import { HostLink, Level, Link, Literal } from '../parts/inline.js';
 import { LossRow, lastLossOf } from '../parts/losses.js';
@@ -92,7 +93,7 @@ function totals(summary, namespace) {
     {
       name: 'lost',
       label: 'Lost instances',
-      level: 'bad',
+      level: worstOf(summary.groups.map(severityOf)),
       value: lost,
       detail: lastLossOf(summary),
       href: to('hosts'),
@@ -173,9 +174,9 @@ function silence({ held }, hosts) {
 
 /** @param {Host} host */
 const tile = (host) =>
-  html`<a key=${host.host} class="tile ${SEVERITIES[host.condition]}" href=${link(['hosts'], { host: host.host })}
+  html`<a key=${host.host} class="tile ${severityOf(host)}" href=${link(['hosts'], { host: host.host })}
   title=${`${host.host}: ${troubleOf(host) || host.condition}`}>
-  <${Level} level=${SEVERITIES[host.condition]}><${Literal} text=${host.host} /><//>${Meter(host)}
+  <${Level} level=${severityOf(host)}><${Literal} text=${host.host} /><//>${Meter(host)}
 </a>`;
 
 /** @type {View<typeof load>} */
@@ -207,7 +208,7 @@ export function view({ own, services, hosts, changes, plans }, { parameters: { n
         <//>
       </div>
       <div class="stack">
-        <${Card} title="Nodes" tools=${Link({ to: ['nodes'], text: 'Details' })}>
+        <${Card} title="Nodes" isAboutNodes tools=${Link({ to: ['nodes'], text: 'Details' })}>
           <div class="card-body">${cluster.value && ClusterDiagram(cluster.value)}</div>
         <//>
         ${

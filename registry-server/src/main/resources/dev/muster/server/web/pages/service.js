@@ -23,7 +23,7 @@ import { Table, textColumn } from '../parts/table.js';
 
 /** @typedef {Explanation & {state: Judgement}} Row */
 
-const SHOWN_LANES = 24;
+const SHOWN_LANES = 8;
 
 /** The table shows 100 rows, and this many on request. A search needs all instances. */
 const LOADED_INSTANCES = 400;
@@ -57,7 +57,7 @@ export async function load({ segments: [, namespace, service], parameters }) {
     attempt(explainSome({ ...name, at, limit: find || former ? undefined : LOADED_INSTANCES })),
     listServices(name),
     listLosses({ ...name, all: true }),
-    attempt(listLanes(service, { namespace, seconds, to, pageSize: SHOWN_LANES, pageToken })),
+    attempt(listLanes(service, { namespace, seconds, to, troubleFirst: true, pageSize: SHOWN_LANES, pageToken })),
   ]);
   // If only the past is not available, the user can choose another time.
   if (lines.error && !at) {
@@ -115,11 +115,10 @@ const COLUMNS = [
 
 /** @param {{lines: Explanation[], losses: Loss[], summary?: Service, at?: string}} props */
 function Instances({ lines, losses, summary, at }) {
-  /** @param {(loss: Loss) => boolean} isWanted */
-  const idsOf = (isWanted) => new Set(at ? [] : losses.filter(isWanted).map(({ id }) => id));
-  const acknowledged = idsOf(isAcknowledged);
-  const excused = idsOf(({ inMaintenance }) => inMaintenance);
-  const rows = byTrouble(lines.map((line) => ({ ...line, inMaintenance: excused.has(line.id) }))).map((line) => ({
+  const present = at ? [] : losses;
+  const acknowledged = new Set(present.filter(isAcknowledged).map(({ id }) => id));
+  const excused = new Map(present.map(({ id, inMaintenance }) => [id, inMaintenance]));
+  const rows = byTrouble(lines.map((line) => ({ ...line, inMaintenance: excused.get(line.id) }))).map((line) => ({
     ...line,
     state: !line.registered && acknowledged.has(line.id) ? ACKNOWLEDGED : stateOf(line),
   }));

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The blocks of which pages consist. */
 import { html } from '../base/html.js';
-import { number } from '../base/text.js';
+import { number, sentence } from '../base/text.js';
 import { Icon } from './icon.js';
 import { Level, Literal } from './inline.js';
 /** @import { Failure, Severity } from '../types.js' */
 
-/** @param {{title?: string, tools?: unknown, children: unknown}} props */
-export const Card = ({ title, tools, children }) => html`<section class="card">
+/** @param {{title?: string, tools?: unknown, isAboutNodes?: boolean, children: unknown}} props */
+export const Card = ({ title, tools, isAboutNodes, children }) => html`<section
+  class=${isAboutNodes ? 'card about-nodes' : 'card'}>
   ${title && html`<div class="card-head"><h2>${title}</h2><div class="tools">${tools}</div></div>`}
   ${children}
 </section>`;
@@ -45,6 +46,6 @@ export const Facts = ({ facts }) => html`<dl>
 export const ErrorMessage = ({ error, title }) =>
   error &&
   html`<p role="alert" class="error">
-  ${title && html`<strong>${title} </strong>`}<${Literal} text=${error.message} />
+  ${title && html`<strong>${title} </strong>`}<${Literal} text=${sentence(error.message)} />
   ${error.hint && html`<span class="hint">Next: ${error.hint}.</span>`}
 </p>`;

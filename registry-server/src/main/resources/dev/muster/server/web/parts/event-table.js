@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html } from '../base/html.js';
-import { words, zonedTime } from '../base/text.js';
+import { words, zonedTime, withSeconds } from '../base/text.js';
 import { INCIDENTS, withoutMarker } from '../data/incidents.js';
 import { subjectOf } from '../data/maintenance.js';
 import { Empty } from './blocks.js';
@@ -69,7 +69,7 @@ const nameOf = (event) =>
  * The cause, unless it repeats the type.
  * @param {LogEvent} event
  */
-const causeOf = ({ type, cause }) => (type.endsWith(`-${cause}`) ? '' : withoutMarker(cause));
+const causeOf = ({ type, cause }) => (type.endsWith(`-${cause}`) ? '' : withSeconds(withoutMarker(cause)));
 
 /**
  * What the cause does not say about maintenance.

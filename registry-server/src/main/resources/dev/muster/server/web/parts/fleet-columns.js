@@ -4,10 +4,13 @@ import { html } from '../base/html.js';
 import { count, number, shortName } from '../base/text.js';
 import { Strip } from '../charts/strip.js';
 import { Badge, Chips, ServiceLink } from './inline.js';
-/** @import { Column, Condition, Counts, Judged, Names, Service, ServiceName, Severity } from '../types.js' */
+/** @import { Column, Condition, Counts, Judged, Names, Service, ServiceName, Severity, Trouble } from '../types.js' */
 
 /** @type {Record<Condition, Severity>} */
-export const SEVERITIES = { down: 'bad', degraded: 'warn', maintenance: 'planned', healthy: 'ok' };
+const SEVERITIES = { down: 'bad', degraded: 'warn', maintenance: 'planned', healthy: 'ok' };
+
+/** @type {(trouble: Trouble) => Severity} */
+export const severityOf = ({ condition, minor }) => (minor ? 'minor' : SEVERITIES[condition]);
 
 /** The durations of the two strips of a service, in seconds. */
 export const HOUR_AND_DAY = '3600,86400';
@@ -52,7 +55,7 @@ export const SERVICE = { title: 'Service', style: 'name', cell: ServiceLink };
 export const CONDITION = {
   title: 'State',
   style: 'state',
-  cell: ({ condition }) => Badge({ level: SEVERITIES[condition], text: condition }),
+  cell: (row) => Badge({ level: severityOf(row), text: row.minor ? 'slightly degraded' : row.condition }),
 };
 
 /**

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Losses with a common cause, and how they are acknowledged. */
 import { html } from '../base/html.js';
-import { ago, count, number } from '../base/text.js';
+import { ago, count, number, withSeconds } from '../base/text.js';
 import { levelObstacle } from '../data/feature-level.js';
 import { acknowledge, acknowledgedText } from '../data/fleet.js';
 import { Action } from './dialog.js';
-import { serviceName } from './fleet-columns.js';
+import { serviceName, severityOf } from './fleet-columns.js';
 import { HostLink, Level, Literal, ServiceLink, Time } from './inline.js';
 /** @import { Counts, Judgement, Loss, LossGroup, Query } from '../types.js' */
 
@@ -50,10 +50,10 @@ export function LossRow({ group, namespace, revision }) {
   const outage = isHost ? `, ${count(servicesDown, 'service')} without any` : ', and no other one serves';
   return html`<li class="loss">
     <div>
-      <${Level} level=${servicesDown ? 'bad' : 'warn'}>
+      <${Level} level=${severityOf(group)}>
         ${isHost ? HostLink({ host, text: `Host ${host}` }) : ServiceLink(group)}: ${count(lost, 'instance')}${servicesDown > 0 && outage}
       <//>
-      <span class="hint"><${Time} at=${group.lastLoss} /> · <${Literal} text=${group.cause} /></span>
+      <span class="hint"><${Time} at=${group.lastLoss} /> · <${Literal} text=${withSeconds(group.cause)} /></span>
     </div>
     ${Acknowledge({ filter: { namespace, group: group.group }, subject, lost, down: servicesDown, revision, permitted })}
   </li>`;
