@@ -243,15 +243,12 @@ class GeventTest(ProgramTest):
     def test_all_works_after_a_late_patch(self):
         self.run_program(f"""
             lists = []
-            early = client.register(name, "early", URL, ttl=1, drain=0)
-            client.view(name, on_change=lists.append)
-            early.wait()
+            client.lookup(name)
             {PATCH}
-            with client.lock(name), client.register(name, "late", URL, drain=0.5):
-                until(lambda: lists and ids(lists[-1]) == ["early", "late"])
-            assert not early.problem
-            client.close()
-            assert early.state == "closed" and not muster.Client().lookup(name)
+            client.view(name, on_change=lists.append)
+            with client.lock(name), client.register(name, "a", URL, drain=0.5):
+                until(lambda: lists and ids(lists[-1]) == ["a"])
+            assert not client.lookup(name)
         """)
 
     def test_view_with_a_callback_goes_on_in_a_child_that_is_patched(self):

@@ -64,7 +64,7 @@ class Node:
         self.disconnect()
 
     def disconnect(self) -> None:
-        for idle in list(self._idle.values()):
+        for idle in self._idle[None], self._idle[scheduler()]:  # A hub of gevent belongs to one thread.
             with suppress(IndexError):
                 while True:
                     idle.pop()[0].close()

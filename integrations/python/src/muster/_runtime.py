@@ -17,6 +17,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import Any, Callable
 
+_gevent_parts: list[object] = []
+_loading = _thread.RLock()  # gevent does not replace this class.
+
 
 class ForkedError(RuntimeError):
     """Ends a greenlet that would continue the work of the parent in a child."""
@@ -40,13 +43,21 @@ def same_process() -> Iterator[None]:
 def scheduler() -> Any:
     """Return the hub of gevent for this thread, or None without gevent. A socket works only with its first hub."""
     patched = getattr(sys.modules.get("gevent.monkey"), "is_module_patched", None)
-    return sys.modules["gevent"].get_hub() if patched and (patched("socket") or patched("threading")) else None
+    if not (patched and (patched("socket") or patched("threading"))):
+        return None
+    gevent = sys.modules["gevent"]
+    if not _gevent_parts:
+        with _loading:  # gevent imports these at their first use. Two threads that do that at once can hang.
+            gevent.get_hub()
+            importlib.import_module("gevent.event")
+            _gevent_parts[:] = gevent.config.resolver, gevent.config.threadpool
+    return gevent.get_hub()
 
 
 def new_bell() -> tuple[Callable[[], object], Callable[[float], object]]:
     """Return a function that any thread or signal handler may call, and one that waits for that with a timeout."""
     if (hub := scheduler()) is not None:  # A patched lock can miss its release by another thread.
-        event = importlib.import_module("gevent.event").Event()
+        event = sys.modules["gevent.event"].Event()
         return lambda: hub.loop.run_callback_threadsafe(event.set), event.wait
     lock = threading.Lock()
     lock.acquire()
