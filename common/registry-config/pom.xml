@@ -19,6 +19,18 @@
 
   <dependencies>
     <dependency>
+      <!-- Only for the constants of ReservedNames, which the compiler copies. Applications get neither this nor gRPC by it. -->
+      <groupId>dev.muster</groupId>
+      <artifactId>registry-proto</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>

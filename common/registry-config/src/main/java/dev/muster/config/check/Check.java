@@ -2,6 +2,7 @@
 package dev.muster.config.check;
 
 import dev.muster.config.Values;
+import dev.muster.reserved.ReservedNames;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -42,7 +43,7 @@ public record Check(
         String group,
         Optional<Duration> removeAfter) {
     /** The entry of the metadata that has the check as JSON. */
-    public static final String METADATA_KEY = "muster.check";
+    public static final String METADATA_KEY = ReservedNames.CHECK;
 
     /** All keys of a declaration. */
     public static final List<String> KEYS = List.of(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.config.check;
 
+import dev.muster.reserved.ReservedNames;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
  */
 public record CheckResult(CheckProblem problem, String seenBy, String confirmedBy, String reachedBy, boolean waits) {
     /** The entry of the metadata that has the result as JSON. */
-    public static final String METADATA_KEY = "muster.check.result";
+    public static final String METADATA_KEY = ReservedNames.CHECK_RESULT;
 
     /** The room that this entry needs in the metadata, with its key. */
     public static final int MAX_BYTES = 256;

@@ -2,6 +2,7 @@
 package dev.muster.config.check;
 
 import dev.muster.config.system.SystemNames;
+import dev.muster.reserved.ReservedNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,7 @@ public final class Checkers {
 
     static final Pattern GROUP = Pattern.compile("[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?");
 
-    private static final String PREFIX = "checker.";
+    private static final String PREFIX = ReservedNames.CHECKER_PREFIX;
 
     private Checkers() {}
 

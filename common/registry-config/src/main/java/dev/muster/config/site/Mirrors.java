@@ -2,6 +2,7 @@
 package dev.muster.config.site;
 
 import dev.muster.config.system.SystemNames;
+import dev.muster.reserved.ReservedNames;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,11 +24,11 @@ public final class Mirrors {
     public static final String LOCK = "muster.mirror";
 
     /** The entry of the metadata that says who maintains an instance. */
-    public static final String OWNER_KEY = "muster.owner";
+    public static final String OWNER_KEY = ReservedNames.OWNER;
 
     public static final int MAX_SITES = 16;
 
-    private static final String OWNER_PREFIX = "mirror:";
+    private static final String OWNER_PREFIX = ReservedNames.MIRROR_PREFIX;
     private static final Pattern SITE = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
     private static final Set<String> RESERVED = Set.of("default", "locks", SystemNames.NAMESPACE);
 
