@@ -23,8 +23,11 @@ final class PostgresProbe extends ByteToMessageDecoder {
     private static final int PROTOCOL_3_0 = 196_608;
     private static final int MAX_MESSAGE_BYTES = 16 * 1024;
 
-    /** The classes of SQLSTATE that concern every caller: resources, intervention such as start and shutdown, system and internal errors. */
-    private static final Set<String> SERVER_FAULTS = Set.of("53", "57", "58", "XX");
+    /**
+     * The classes of SQLSTATE that concern every caller: resources, and intervention such as start and shutdown. Those of system and
+     * internal errors are left out, because poolers use them for an unknown user.
+     */
+    private static final Set<String> SERVER_FAULTS = Set.of("53", "57");
 
     private final ProbeRequest request;
     private final ProbeConnection connection;

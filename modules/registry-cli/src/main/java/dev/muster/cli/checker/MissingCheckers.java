@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli.checker;
 
+import dev.muster.client.Consistency;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
@@ -45,7 +46,9 @@ public final class MissingCheckers {
     }
 
     private static List<InstanceKey> withoutChecker(MusterClient client, String group, List<InstanceKey> keys) {
-        LookupQuery query = LookupQuery.of(Checkers.service(group)).namespace(SystemNames.NAMESPACE);
+        LookupQuery query = LookupQuery.of(Checkers.service(group))
+                .namespace(SystemNames.NAMESPACE)
+                .consistency(Consistency.LOCAL);
         List<ServicePatterns> followed = client.lookup(query).instances().stream()
                 .map(checker -> Checkers.services(checker.metadata()))
                 .toList();

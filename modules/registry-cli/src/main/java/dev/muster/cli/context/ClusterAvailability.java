@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 
@@ -45,9 +46,11 @@ public final class ClusterAvailability {
     }
 
     /** Adds a missing leader to the error of a write whose outcome is unknown. The outcome stays unknown. */
-    static RuntimeException explainUnknownOutcome(MusterClient client, MusterException failure) {
+    static RuntimeException explainUnknownOutcome(
+            CommandSettings settings, MusterClient client, MusterException failure) {
         CliException plain = ExitMapper.toCliException(failure);
-        return noLeader(client.cluster().status())
+        return askBriefly(settings, client.cluster()::status)
+                .flatMap(ClusterAvailability::noLeader)
                 .<RuntimeException>map(
                         cause -> new CliException(plain.exitCode(), plain.getMessage() + "; " + cause, failure))
                 .orElse(failure);
@@ -89,18 +92,23 @@ public final class ClusterAvailability {
      */
     public static void requireFittingTls(CommandSettings settings, MusterClient client) {
         try {
-            CompletableFuture.runAsync(
-                            client.cluster()::members,
-                            task -> DaemonThreads.named("muster-tls-check")
-                                    .newThread(task)
-                                    .start())
-                    .completeOnTimeout(null, settings.timeout().toMillis() / 5, TimeUnit.MILLISECONDS)
-                    .join();
+            var unused = askBriefly(settings, client.cluster()::members);
         } catch (CompletionException e) {
             if (e.getCause() instanceof MusterException failure && isTlsMismatch(failure)) {
                 throw failure;
             }
         }
+    }
+
+    /** Makes a call that only improves an error message. Returns nothing after a fifth of the timeout, because a node may hang. */
+    private static <T> Optional<T> askBriefly(CommandSettings settings, Supplier<T> call) {
+        return CompletableFuture.supplyAsync(
+                        () -> Optional.of(call.get()),
+                        task -> DaemonThreads.named("muster-cause")
+                                .newThread(task)
+                                .start())
+                .completeOnTimeout(Optional.empty(), settings.timeout().toMillis() / 5, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** Returns whether all endpoints were unreachable. */

@@ -161,7 +161,7 @@ public final class Context {
             } catch (MusterException e) {
                 throw switch (e.reason()) {
                     case UNAVAILABLE -> ClusterAvailability.explainUnavailable(settings, client, e);
-                    case UNKNOWN_OUTCOME -> ClusterAvailability.explainUnknownOutcome(client, e);
+                    case UNKNOWN_OUTCOME -> ClusterAvailability.explainUnknownOutcome(settings, client, e);
                     default -> e;
                 };
             }

@@ -4,6 +4,7 @@ package dev.muster.cli.mirror;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.CopiedServiceView;
+import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.NodeAnswer;
@@ -64,12 +65,15 @@ final class DryRun {
 
     private void warnOfOwnInstances(Site site) {
         String subject = "the name of the site " + site.name();
-        try {
-            context.callWithClient(client -> firstOwnInstance(new CatalogReader(client), site))
-                    .ifPresent(own -> warn(subject, site.sharedNamespace(own.key())));
-        } catch (MusterException e) {
-            warn(subject, "it is unknown whether a local namespace has this name: " + e.detail());
-        }
+        context.callWithClient(client -> {
+                    try {
+                        return firstOwnInstance(new CatalogReader(client, Consistency.LOCAL), site)
+                                .map(own -> site.sharedNamespace(own.key()));
+                    } catch (MusterException e) {
+                        return Optional.of("it is unknown whether a local namespace has this name: " + e.detail());
+                    }
+                })
+                .ifPresent(problem -> warn(subject, problem));
     }
 
     private static Optional<ServiceInstance> firstOwnInstance(CatalogReader local, Site site) {

@@ -189,6 +189,8 @@ final class SocketTransportTest {
         "R, ||||, passed",
         "E, SFATAL|C28000|Mno entry in pg_hba.conf||, passed",
         "E, SFATAL|C08P01|Mno such database||, passed",
+        "E, SFATAL|C58000|Mno pool for this user||, passed",
+        "E, SFATAL|CXX000|Mno such tenant||, passed",
         "E, SFATAL|C57P03|Mthe database system is starting up||, not serving",
         "E, SFATAL|C53300|Mtoo many clients||, not serving",
         "E, SFATAL|Mno code||, bad answer",

@@ -10,13 +10,17 @@ import java.util.Optional;
 
 /**
  * Recognizes a client whose settings for TLS do not fit the cluster, so that its calls need not wait for their timeout. That is a
- * client to which no node has ever answered, that has failed to connect to each endpoint, and to one because of TLS. After the first
+ * client to which no node has ever answered, that has failed to connect to each endpoint, and several times because of TLS. After the first
  * answer, such failures may pass, for example while nodes get new certificates. Confined to the event loop.
  */
 final class TlsMismatch {
+    /** An endpoint may be a load balancer, behind which only one node has a wrong certificate. */
+    private static final int MIN_TLS_FAILURES = 4;
+
     private final List<String> endpoints;
     private final Map<String, CallFailure> unconnected = new HashMap<>();
     private boolean hasAnswer;
+    private int tlsFailures;
 
     TlsMismatch(List<String> endpoints) {
         this.endpoints = endpoints;
@@ -32,12 +36,13 @@ final class TlsMismatch {
             unconnected.remove(address);
         } else if (!hasAnswer && endpoints.contains(address)) {
             unconnected.put(address, failure);
+            tlsFailures = Math.min(MIN_TLS_FAILURES, tlsFailures + (failure.cause() == null ? 0 : 1));
         }
     }
 
     /** Returns the error for a call that was not sent; empty unless there is a mismatch. */
     Optional<MusterException> failure() {
-        if (unconnected.size() < endpoints.size()) {
+        if (unconnected.size() < endpoints.size() || tlsFailures < MIN_TLS_FAILURES) {
             return Optional.empty();
         }
         return unconnected.entrySet().stream()
