@@ -16,10 +16,10 @@ import java.util.OptionalLong;
  */
 record Plan(List<Suite> required, List<Suite> chosen, List<Suite> leftOut) {
     /** The planned time of the whole gate. */
-    static final int TOTAL_SECONDS = 45 * 60;
+    static final int TOTAL_SECONDS = 42 * 60;
 
     /** The time of the steps before the suites: checks, linters, {@code ./mvnw verify} and the build. */
-    static final int STEPS_SECONDS = 1_110;
+    static final int STEPS_SECONDS = 660;
 
     /**
      * A suite that the change calls for.

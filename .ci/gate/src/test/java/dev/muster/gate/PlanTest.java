@@ -11,7 +11,7 @@ final class PlanTest {
     private static final List<String> FILES =
             List.of("deploy/pods.sh", "deploy/hosts.sh", "deploy/hosts/steps.sh", "server/raft/Log.java", "proto/a");
 
-    /** 1,500 seconds are left for suites that a change calls for. */
+    /** 1,800 seconds are left for suites that a change calls for. */
     private static final List<Suite> SUITES =
             SuiteFile.parse("""
             [start]
@@ -21,24 +21,24 @@ final class PlanTest {
             paths = *
             # A comment.
             [distribution]
-            seconds = 330
+            seconds = 400
             tag = long
             tests = Launcher*Test
             paths = deploy
             [hosts]
-            seconds = 580
+            seconds = 700
             tag = hosts
             tests = tests/hosts
             paths = deploy/hosts*
             [upgrade]
-            seconds = 420
+            seconds = 500
             priority = high
             tag = upgrade
             tests = UpgradeTest
             paths = server
             paths = proto
             [disks]
-            seconds = 330
+            seconds = 400
             priority = high
             tag = chaos
             tests = FullDiskTest
@@ -47,7 +47,7 @@ final class PlanTest {
             seconds = 3600
             command = ./soak.sh
             paths = proto
-            """.formatted(Plan.TOTAL_SECONDS - Plan.STEPS_SECONDS - 1500));
+            """.formatted(Plan.TOTAL_SECONDS - Plan.STEPS_SECONDS - 1800));
 
     @Test
     void withoutAChangeOnlyTheRequiredSuitesRun() {
