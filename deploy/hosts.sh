@@ -38,6 +38,7 @@ HOST... are all hosts of the cluster. Those that do not answer are left out; the
 
 HOST is a destination for ssh: a name or an address, optionally with USER@ before it. The user must be root or have sudo
 without a password. MUSTER_SSH_OPTIONS can contain further options for ssh, such as "-F my-ssh-config".
+Commands that install a release create its AOT cache on each host, unless MUSTER_AOT_CACHE is "off".
 TEXT
 }
 
@@ -131,6 +132,7 @@ if [[ -n $at_once && $command != restart && $renewal != drop-old ]]; then
   code=3 fail "$command: --at-once (expected: only with restart and renew --drop-old)"
 fi
 if [[ -n $backup && $command != up ]]; then code=3 fail "$command: --restore (expected: only with up)"; fi
+[[ ${MUSTER_AOT_CACHE:-on} =~ ^(on|off)$ ]] || code=3 fail "MUSTER_AOT_CACHE: $MUSTER_AOT_CACHE (expected: on or off)"
 twice=$(printf '%s\n' "${hosts[@]##*@}" | sort | uniq -d | paste -s -d ' ')
 [[ -z $twice ]] || code=3 fail "$twice: listed twice (expected: each host once)"
 most=5

@@ -119,6 +119,22 @@ install_distribution() {
   as_muster version >/dev/null
 }
 
+# Whether the JDK of this host takes classes from a cache. One that came with the distribution may be for another JDK.
+has_aot_cache() {
+  local loaded
+  loaded=$(MUSTER_JAVA_OPTS=-Xlog:class+load as_muster version)
+  [[ $loaded == *'dev.muster.cli.Main source: shared objects file'* ]]
+}
+
+# A node may run meanwhile, so the training is the last to get a processor, and the first to end if memory runs out.
+create_aot_cache() {
+  echo 1000 >/proc/self/oom_score_adj
+  timeout 300 nice "$programs/bin/muster" archive || {
+    echo "'$programs/bin/muster archive' has failed or taken more than 300 s; run it as root to see why" >&2
+    return 1
+  }
+}
+
 # Makes this host use the release. A folder that was installed by hand gets the name of its release, because its
 # programs may still run.
 use() {

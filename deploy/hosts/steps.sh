@@ -79,6 +79,17 @@ step_install_release() {
   input=pack together install_distribution -- "${targets[@]}"
   for host in "${failed[@]}"; do problems+=("$host: $release cannot be installed: $(errors_of "$host")"); done
   refuse "${problems[@]}"
+  if [[ ${MUSTER_AOT_CACHE:-on} == on ]]; then create_caches; fi
+}
+
+# Only warns, because everything works without the caches.
+create_caches() {
+  local host
+  together has_aot_cache -- "${targets[@]}"
+  ((${#failed[@]} > 0)) || return 0
+  say "creating the AOT cache for faster starts on ${failed[*]}; this takes about a minute"
+  together create_aot_cache -- "${failed[@]}"
+  for host in "${failed[@]}"; do say "$host: continues without an AOT cache: $(errors_of "$host" | tail -n 1)"; done
 }
 
 # Prints the distribution for a host that does not have it. The user muster has to read it, whatever the umask here was.

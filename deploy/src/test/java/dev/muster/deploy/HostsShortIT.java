@@ -45,6 +45,21 @@ final class HostsShortIT {
     }
 
     @Test
+    void hostWithoutAnAotCacheGetsOneBeforeItsNodeStarts() throws Exception {
+        String up = "MUSTER_AOT_CACHE=on " + Rack.DISTRIBUTION.getFileName() + "/bin/hosts.sh up alpha";
+        Result first = rack.shell("cp -R %s .; rm -rf muster-*/cds; %s".formatted(Rack.DISTRIBUTION, up));
+
+        assertThat(first.code()).as(first.text()).isZero();
+        assertThat(first.text()).contains("creating the AOT cache").doesNotContain("without an AOT cache");
+        assertThat(rack.on("alpha", "grep -l '/cds/server-' /proc/[0-9]*/maps").text())
+                .contains("/maps");
+
+        Result again = rack.shell(up.replace(" up ", " restart "));
+        assertThat(again.code()).as(again.text()).isZero();
+        assertThat(again.text()).doesNotContain("AOT cache");
+    }
+
+    @Test
     void hostWithoutJavaAndDeadHostStopNoOtherNode() throws Exception {
         cluster.succeeds("up");
         Map<String, String> nodes = cluster.nodes();

@@ -322,6 +322,8 @@ final class Rack {
     private Map<String, String> variables() {
         Map<String, String> variables =
                 new TreeMap<>(Map.of("MUSTER_SSH_OPTIONS", "-F " + config() + " -o ConnectTimeout=10"));
+        // All hosts share the processors of this machine.
+        variables.put("MUSTER_AOT_CACHE", "off");
         if (Files.exists(tls())) {
             variables.put("MUSTER_CACERT", tls().resolve("ca.pem").toString());
             variables.put("MUSTER_CERT", tls().resolve("operator.pem").toString());
