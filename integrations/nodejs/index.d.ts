@@ -17,7 +17,7 @@ export class Client implements AsyncDisposable {
    * The primary of `node:cluster` passes `cluster`, and its workers pass their server without an instance. A worker that
    * passes an instance, as under a process manager, adds its pid to the id.
    */
-  serve(server: Server | Cluster, instance?: InstanceInit, options?: RegistrationOptions & Abortable): Promise<void>;
+  serve(server: Server | Cluster, instance?: InstanceInit, options?: ServeOptions & Abortable): Promise<void>;
   /** Follows a service. Keep the view for the life of the process. */
   view(service: string): View;
   /** Asks for the serving instances. The answer includes every write that was confirmed before. */
@@ -105,6 +105,11 @@ export interface RegistrationOptions {
   ttl?: number;
   /** The time that callers get to learn that the instance ends. Default: 2,000. */
   drain?: number;
+}
+
+export interface ServeOptions extends RegistrationOptions {
+  /** The time that running calls get after the port has closed. Then their connections are cut. Default: 10,000. */
+  grace?: number;
 }
 
 /** The last three are final. `fenced` means that a newer process has the same id, and that this one should stop. */

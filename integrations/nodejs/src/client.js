@@ -70,7 +70,7 @@ export class Client {
 
   /** @type {api.Client['serve']} */
   serve(server, instance, options) {
-    return serve(this, server, instance, options);
+    return serve(this, this.#transport.logger, server, instance, options);
   }
 
   /** @type {api.Client['view']} */

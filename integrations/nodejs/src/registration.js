@@ -62,6 +62,12 @@ export class Registration extends EventEmitter {
     return this.#task.close();
   }
 
+  /** Closes without a drain, for a server that accepts no calls any more. */
+  withdraw() {
+    this.#drain = 0;
+    return this.close();
+  }
+
   [Symbol.asyncDispose]() {
     return this.close();
   }
@@ -134,26 +140,39 @@ export class Registration extends EventEmitter {
 
   async #cleanUp() {
     this.#cleaning = true;
+    const isOpen = this.#state === 'registering' || this.#state === 'registered';
+    const drain = isOpen && this.#task.uncertain ? this.#drain : 0;
+    let end = now() + drain;
     try {
       // After a restore, the number of the lease can belong to another process. The renewal tells.
-      if ((await this.#renew()) && this.#drain && this.#state === 'registered') await this.#giveNotice();
+      const hasDrained = (await this.#renew()) && drain && (await this.#giveNotice());
       if (this.#lease) await this.#call('DELETE', `/v1/leases/${this.#lease}`);
+      if (!hasDrained) end = now() + drain; // The removal is the notice, as for a registration whose answer was lost.
     } catch (error) {
       if (!GONE.has(toMusterError(error).code)) throw error;
     } finally {
-      if (this.#state === 'registering' || this.#state === 'registered') this.#setState('closed');
+      await pauseUntil(end);
+      if (isOpen) this.#setState('closed');
     }
   }
 
+  /** Returns false if the instance is not listed with the known incarnation. */
   async #giveNotice() {
+    if (!this.#incarnation) return false;
     let sentAt = now();
-    await this.#call('PATCH', this.#path, { status: 'draining', incarnation: this.#incarnation });
+    try {
+      await this.#call('PATCH', this.#path, { status: 'draining', incarnation: this.#incarnation });
+    } catch (error) {
+      if (GONE.has(toMusterError(error).code)) return false;
+      throw error;
+    }
     const end = now() + this.#drain;
     while (now() < end) {
       await pauseUntil(Math.min(end, sentAt + this.#ttl / 3));
       sentAt = now();
       await this.#renew();
     }
+    return true;
   }
 
   /**

@@ -3,34 +3,43 @@ import cluster from 'node:cluster';
 import { once } from 'node:events';
 import { Server } from 'node:net';
 import { checkKeys, checkTime } from './arguments.js';
+import { Primary, primaryHost } from './cluster.js';
 import { writeInstance } from './instance.js';
-import { pause } from './time.js';
+import { serverHost } from './server.js';
+import { POLL, now, pause } from './time.js';
 import { path } from './transport.js';
 
-/** @import { Client, InstanceInit, Registration } from '../index.js' */
+/** @import { Client, Logger } from '../index.js' */
+/** @import { Registration } from './registration.js' */
 
 /**
  * What `serve` needs of a server.
  * @typedef {object} Host
- * @property {(signal: AbortSignal) => Promise<unknown>} listening resolves when it accepts calls
- * @property {(listener: () => void) => void} onClose also if somebody else closes it
- * @property {() => Promise<unknown>} close resolves when the last call has ended
+ * @property {(signal: AbortSignal) => Promise<unknown>} started resolves when it first accepts calls
+ * @property {() => boolean} listens
+ * @property {boolean} resumes whether it may listen again after it has stopped to
+ * @property {(grace: number, hurry: AbortSignal) => Promise<void>} close waits for the calls, and cuts those that remain
+ * @property {() => void} dispose
  */
 
-/** The time that a primary gets to begin its drain, when its workers have received the same signal. */
-const HEAD_START = 1000;
+/** A SIGTERM this soon after another is a copy: systemd sends one to each process, and a parent passes its own on. */
+const ECHO = 1000;
 
 /**
  * Lists a server while it accepts calls, and drains it before its port closes. Documented in index.d.ts.
  * @param {Client} client
+ * @param {Logger} logger
  * @param {Parameters<Client['serve']>} parameters
  */
-export async function serve(client, ...[server, instance, options = {}]) {
-  checkKeys('options', options, ['ttl', 'drain', 'signal']);
-  const { ttl = 10_000, drain = 2000, signal } = options;
+export async function serve(client, logger, ...[server, instance, options = {}]) {
+  checkKeys('options', options, ['ttl', 'drain', 'grace', 'signal']);
+  const { ttl = 10_000, drain = 2000, grace = 10_000, signal } = options;
   checkTime('ttl', ttl, 1000);
   checkTime('drain', drain, 0);
-  const host = hostOf(server);
+  checkTime('grace', grace, 0);
+  if (!(server instanceof Server || (server === cluster && cluster.isPrimary))) {
+    throw new TypeError('server: wrong type (expected: a server of node:net or node:http, or node:cluster in the primary)');
+  }
   if (instance) {
     writeInstance(instance);
     void path`${instance.service}/${instance.id}`;
@@ -40,60 +49,51 @@ export async function serve(client, ...[server, instance, options = {}]) {
   signal?.throwIfAborted();
 
   const stopping = new AbortController();
+  const hurry = new AbortController();
   const stop = () => stopping.abort();
-  const stopped = once(stopping.signal, 'abort');
-  // A second Ctrl-C does not wait. A second SIGTERM is normal: systemd sends one, and a primary another.
-  process.on('SIGTERM', stop).once('SIGINT', stop);
-  signal?.addEventListener('abort', stop);
-  let closed = false;
-  host.onClose(() => {
-    closed = true;
+  let terminatedAt = Infinity;
+  const terminate = () => {
+    if (now() > terminatedAt + ECHO && !cluster.isWorker) hurry.abort(); // A primary may pass its own on much later.
+    terminatedAt = Math.min(terminatedAt, now());
     stop();
-  });
+  };
+  process.on('SIGTERM', terminate).once('SIGINT', stop); // A second Ctrl-C ends the process.
+  signal?.addEventListener('abort', stop);
+  const host = server instanceof Server ? serverHost(server, logger) : primaryHost(stopping.signal, logger);
+  if (server instanceof Server) server.once('close', stop);
+  const primary = instance ? undefined : new Primary(logger);
   /** @type {Registration | undefined} */ let registration;
   try {
-    await Promise.race([host.listening(stopping.signal), stopped]);
-    if (instance && !stopping.signal.aborted) {
-      const id = cluster.isWorker ? `${instance.id}-${process.pid}` : instance.id; // Equal ids fence each other.
-      registration = client.announce({ ...instance, id }, { ttl, drain });
-      registration.on('state', (state) => state === 'fenced' && stop());
+    await Promise.race([host.started(stopping.signal), once(stopping.signal, 'abort')]);
+    const hasListened = host.listens();
+    void primary?.greet(stopping.signal);
+    while (!stopping.signal.aborted && (host.listens() || host.resumes)) {
+      if (instance && !registration && host.listens()) {
+        const id = cluster.isWorker ? `${instance.id}-${process.pid}` : instance.id; // Equal ids fence each other.
+        registration = /** @type {Registration} */ (client.announce({ ...instance, id }, { ttl, drain }));
+        registration.on('state', (state) => state === 'fenced' && stop());
+      } else if (registration && !host.listens()) {
+        logger.warn('no worker listens, so the instance is removed until one does');
+        await registration.withdraw();
+        if (registration.state !== 'fenced') registration = undefined;
+      }
+      await pause(POLL, stopping.signal);
     }
-    await stopped;
+    stop();
     await registration?.close();
-    if (!closed) {
-      if (!instance) await pause(HEAD_START + drain);
-      if (registration?.state === 'fenced') await pause(drain);
-      await host.close();
-      if (cluster.isWorker) process.channel?.unref(); // It would keep the worker alive.
-    }
+    await primary?.drained(host, drain);
+    if (registration?.state === 'fenced' && host.listens()) await pause(drain);
+    primary?.tell('closed');
+    const closesItself = host.listens() || !hasListened;
+    await host.close(grace, hurry.signal);
+    if (cluster.isWorker && closesItself) process.channel?.unref(); // It would keep the worker alive.
   } finally {
     stop();
-    process.off('SIGTERM', stop).off('SIGINT', stop);
+    host.dispose();
+    primary?.dispose();
+    process.off('SIGTERM', terminate).off('SIGINT', stop);
     signal?.removeEventListener('abort', stop);
   }
   if (registration?.state === 'fenced') throw registration.problem;
   signal?.throwIfAborted();
-}
-
-/**
- * @param {unknown} server
- * @returns {Host}
- */
-function hostOf(server) {
-  if (server instanceof Server) {
-    return {
-      listening: async (signal) => server.listening || once(server, 'listening', { signal }),
-      onClose: (listener) => server.once('close', listener),
-      close: () => new Promise((resolve) => server.close(resolve)),
-    };
-  }
-  if (server === cluster && cluster.isPrimary) {
-    const listens = () => Object.values(cluster.workers ?? {}).some((one) => Object(one).state === 'listening');
-    return {
-      listening: async (signal) => listens() || once(cluster, 'listening', { signal }),
-      onClose: () => {},
-      close: () => new Promise((resolve) => cluster.disconnect(() => resolve(undefined))),
-    };
-  }
-  throw new TypeError('server: wrong type (expected: a server of node:net or node:http, or node:cluster in the primary)');
 }

@@ -5,6 +5,9 @@ import { setTimeout } from 'node:timers/promises';
 /** The time for a call in the background: enough for a silent node and an election. */
 export const ROUND = 5000;
 
+/** How often a state is read that has no event. */
+export const POLL = 100;
+
 export const now = () => performance.now();
 
 /**

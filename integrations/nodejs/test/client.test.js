@@ -6,7 +6,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { getEventListeners, once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { setImmediate, setTimeout } from 'node:timers/promises';
@@ -271,6 +271,23 @@ test('a lock and a lease outlast a series of blocks of a quarter of their ttl', 
   await lock.release();
 });
 
+for (const [how, turn] of Object.entries({ setImmediate, setTimeout })) {
+  test(`a lock outlasts blocks of a fifteenth of its ttl beside a registration, with ${how}`, async (t) => {
+    const { client, name } = open(t);
+    const lock = await client.lock(name, { ttl: 4500 });
+    await client.register({ service: name, id: 'a', endpoints }, { ttl: 3000, drain: 0 });
+    await setTimeout(Math.max(0, lock.remaining - 2300)); // The renewal is due when 2,250 remain.
+
+    for (let step = 0; step < 12; step++) {
+      block(300);
+      await turn(0);
+    }
+
+    assert.ok(lock.held);
+    await lock.release();
+  });
+}
+
 test('with blocks of a fifteenth of its ttl, a lock also outlasts the end of its connection', async (t) => {
   const { client, name } = open(t);
   const sockets = [];
@@ -319,6 +336,74 @@ test('a server is listed only while it listens, and an abort ends it', async (t)
   await assert.rejects(client.serve(server), /instance: missing/);
   await assert.rejects(client.serve(() => {}, instance), /server: wrong type/);
   await assert.rejects(client.serve(server, { ...instance, weight: 0 }), /weight: 0/);
+});
+
+/** Serves responses that never end. Returns when the server has a connection that has sent the text. */
+async function serveOneConnection(t, text, options) {
+  const { client, name, warnings } = open(t);
+  const server = http.createServer((_, response) => response.write('more'));
+  const served = client.serve(server.listen(0, '127.0.0.1'), { service: name, id: 'a', endpoints }, { drain: 0, ...options });
+  await once(server, 'listening');
+  const socket = connect(server.address().port, '127.0.0.1').on('error', () => {});
+  t.after(() => socket.destroy());
+  socket.resume().write(text);
+  await once(server, text ? 'request' : 'connection');
+  return { server, warnings, ended: Promise.all([served, once(socket, 'close')]) };
+}
+
+const REQUEST = 'GET / HTTP/1.1\r\nHost: test\r\n\r\n';
+const STOP = { timeout: 20_000 };
+
+test('a silent connection does not delay the stop', STOP, async (t) => {
+  const { warnings, ended } = await serveOneConnection(t, '', { grace: LONGEST });
+  process.emit('SIGTERM');
+  await ended;
+  assert.deepEqual(warnings, []);
+});
+
+test('a server that does not listen yet does not delay the stop', STOP, async (t) => {
+  const { client, name } = open(t);
+  const served = client.serve(createServer(), { service: name, id: 'a', endpoints }, { grace: LONGEST });
+  process.emit('SIGTERM');
+  await served;
+  assert.deepEqual(await client.lookup(name), []);
+});
+
+test('a response that does not end is cut after the grace, also if somebody else closes the server', STOP, async (t) => {
+  const { server, warnings, ended } = await serveOneConnection(t, REQUEST, { grace: 700 });
+  const start = performance.now();
+  server.close();
+  await ended;
+  assert.ok(performance.now() - start >= 700);
+  assert.match(warnings.join(), /cuts 1 connection/);
+});
+
+test('a later SIGTERM ends the grace, and a copy of the first does not', STOP, async (t) => {
+  const { warnings, ended } = await serveOneConnection(t, REQUEST, { grace: LONGEST });
+  process.emit('SIGTERM');
+  process.emit('SIGTERM');
+  await setTimeout(1100);
+  assert.deepEqual(warnings, []);
+  process.emit('SIGTERM');
+  await ended;
+  assert.match(warnings.join(), /cuts 1 connection/);
+});
+
+test('a registration whose answer is lost is removed, and then drained', async (t) => {
+  const times = {};
+  const server = http.createServer(({ method }, response) => {
+    times[method] = performance.now();
+    if (method !== 'PUT') response.end(JSON.stringify({ epochId: '1', epochOrdinal: 1, revision: 1, lease: 1, instances: 1 }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const { client } = open(t, { endpoints: `127.0.0.1:${server.address().port}` });
+  const registration = client.announce({ service: 'a', id: 'a', endpoints }, { drain: 300 });
+  await until(() => times.PUT);
+
+  await registration.close();
+
+  assert.ok(performance.now() - times.DELETE > 290);
 });
 
 test('a logger that throws ends nothing', async (t) => {

@@ -108,6 +108,24 @@ class SlowNodeTest(unittest.TestCase):
             # A place becomes free once a second.
             self.assertLessEqual(len(node.unanswered), min(199, 16 * (1 + time.monotonic() - start)))
 
+    def test_registration_whose_answer_is_lost_is_removed_and_then_drained(self):
+        times = {}
+
+        class Losing(SlowNode):
+            def do_PUT(self):
+                times["PUT"] = time.monotonic()
+                self.rfile.read()
+
+            def do_DELETE(self):
+                times["DELETE"] = time.monotonic()
+                self.do_GET()
+
+        self.node.RequestHandlerClass = Losing
+        registration = self.client.register("a", "a", URL, drain=0.3)
+        until(lambda: times)
+        registration.close()
+        self.assertGreater(time.monotonic() - times["DELETE"], 0.29)
+
     def test_denied_view_says_so_once_and_before_the_timeout(self):
         self.assertRaisesRegex(muster.MusterError, "^ask an operator$", self.client.view("secret").instances)
         self.assertLess(len(self.node.answered), 8)

@@ -160,6 +160,44 @@ class SignalTest(ProgramTest):
         """)
 
 
+class ServerTest(ProgramTest):
+    def test_gunicorn_without_workers_is_not_listed(self):
+        self.run_program("""
+            import muster.gunicorn, types
+            arbiter = types.SimpleNamespace(num_workers=1)
+            when_ready, post_worker_init, on_exit = muster.gunicorn.hooks(name, "a", URL, client=client)
+            when_ready(arbiter)
+            for _ in range(2):
+                arbiter.num_workers = 1
+                post_worker_init(None)
+                until(lambda: client.lookup(name))
+                arbiter.num_workers = 0  # As SIGWINCH does it.
+                until(lambda: not client.lookup(name))
+            on_exit(arbiter)
+        """)
+
+    def test_asgi_warns_of_an_endpoint_that_it_cannot_reach(self):
+        self.run_program("""
+            import asyncio, muster.asgi
+            messages = []
+            logging.getLogger("muster").addFilter(lambda record: messages.append(record.getMessage()))
+            muster.asgi._PROBE_TIME = 0.2
+            closed = socket.socket()
+            closed.bind(("127.0.0.1", 0))
+            address = "127.0.0.1:%d" % closed.getsockname()[1]
+            events = ["lifespan.shutdown", "lifespan.startup"]
+            async def receive():
+                if len(events) == 1:
+                    await asyncio.to_thread(until, lambda: client.lookup(name))
+                return {"type": events.pop()}
+            async def nothing(*_):
+                pass
+            app = muster.asgi.Registered(nothing, name, "a", "http://" + address, client=client)
+            asyncio.run(app({"type": "lifespan"}, receive, nothing))
+            assert sum("cannot reach its endpoint " + address in text for text in messages) == 1, messages
+        """)
+
+
 class ForkTest(ProgramTest):
     def test_child_leaves_registration_and_lock_to_its_parent(self):
         self.run_program("""

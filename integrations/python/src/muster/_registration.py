@@ -16,6 +16,7 @@ from ._task import ROUND, Task
 from ._transport import Json, Transport, backoff, log, path
 
 PERMANENT = {"INVALID", "UNSUPPORTED", "PERMISSION_DENIED"}
+GONE = {"LEASE_UNKNOWN", "NOT_FOUND", "CONFLICT", "FENCED"}
 
 
 class State(str, Enum):
@@ -49,6 +50,7 @@ class Registration(Task):
         self._closing_time += drain
         self._listener = listener
         self._cleaning = False
+        self._may_be_listed = False
         self._epoch = ""  # Lease and incarnation have a meaning only in this epoch.
         self._lease = 0
         self._incarnation = 0
@@ -124,34 +126,50 @@ class Registration(Task):
             if grant["epochId"] != self._epoch:
                 self._incarnation = 0
             self._epoch, self._lease, self._key = grant["epochId"], grant["lease"], uuid4()
+        self._may_be_listed = True
         # The key lasts until a success. Otherwise a delayed attempt would count as a newer process, and fence this one.
         request = {**self._instance, "lease": self._lease, "supersedes": self._incarnation}
         self._incarnation = self._call("PUT", self._path, request, key=str(self._key))["incarnation"]
 
     def _clean_up(self) -> None:
         self._cleaning = True
+        is_open = self.state in (State.REGISTERING, State.REGISTERED)
+        drain = self._drain if is_open and self._may_be_listed else 0
+        end = monotonic() + drain
         try:
             # After a restore, the number of the lease can belong to another process. The renewal tells.
-            if self._renew() and self._drain and self.state is State.REGISTERED:
-                self._give_notice()
+            has_drained = self._renew() and drain and self._give_notice()
             if self._lease:
                 self._call("DELETE", f"/v1/leases/{self._lease}")
+            if not has_drained:  # The removal is the notice, as for a registration whose answer was lost.
+                end = monotonic() + drain
         except MusterError as error:
-            if error.code not in ("LEASE_UNKNOWN", "NOT_FOUND", "CONFLICT", "FENCED"):
+            if error.code not in GONE:
                 raise
         finally:
-            if self.state in (State.REGISTERING, State.REGISTERED):
+            if end > monotonic():
+                Flag().wait(end - monotonic())
+            if is_open:
                 self._set_state(State.CLOSED)
             self._listener.close()
 
-    def _give_notice(self) -> None:
+    def _give_notice(self) -> bool:
+        """Return False if the instance is not listed with the known incarnation."""
+        if not self._incarnation:
+            return False
         sent_at = monotonic()
-        self._call("PATCH", self._path, {"status": "draining", "incarnation": self._incarnation})
+        try:
+            self._call("PATCH", self._path, {"status": "draining", "incarnation": self._incarnation})
+        except MusterError as error:
+            if error.code in GONE:
+                return False
+            raise
         end = monotonic() + self._drain
         while monotonic() < end:
             Flag().wait(min(end, sent_at + self._ttl / 3) - monotonic())
             sent_at = monotonic()
             self._renew()
+        return True
 
     def _call(self, method: str, target: str, body: Json | None = None, key: str | None = None) -> Json:
         check_process(self._pid)

@@ -11,7 +11,7 @@ from typing import Any, Callable
 from ._client import Client
 from ._flag import Flag
 from ._instance import Endpoint
-from ._registration import State
+from ._registration import Registration, State
 from ._runtime import start_native_thread
 from ._transport import log
 
@@ -27,7 +27,10 @@ class Serving:
         """Check the arguments, which are those of `Client.register`."""
         arguments = inspect.signature(client.register).bind(service, id, *endpoints, **options)
         arguments.apply_defaults()
-        self.registration = client._prepare(**arguments.arguments)
+        self._prepare: Callable[[], Registration] = lambda: client._prepare(**arguments.arguments)
+        self.registration = self._prepare()
+        self.on_drain: Callable[[], None] = lambda: None
+        self.on_drained: Callable[[], None] = lambda: None
         self._pid = os.getpid()
         self._handlers: dict[int, Any] = {}  # Those of the server.
         self._signal: int | None = None  # The one that is held back.
@@ -68,12 +71,13 @@ class Serving:
 
     def _run(self, accepts_calls: Callable[[], bool]) -> None:
         try:
-            while not self._stop.wait(POLL) and not accepts_calls():
-                pass
-            if not self._stop.is_set():
-                self.registration._start()
             while not self._stop.wait(POLL) and self.registration.state is not State.FENCED:
-                pass
+                if accepts_calls():
+                    if not self._stop.is_set():
+                        self.registration._start()
+                elif self.registration._started:
+                    self._withdraw()
+            self.on_drain()
             if self.registration.state is State.FENCED:
                 log.error("the server stops, because a newer process has the id of the %s", self.registration._name)
                 self._signal = signal.SIGTERM
@@ -83,6 +87,14 @@ class Serving:
             log.exception("the %s has ended", self.registration._name)
         finally:
             number, self._released = self._signal, True
+            self.on_drained()
             self._drained.set()
             if number:
                 os.kill(self._pid, number)
+
+    def _withdraw(self) -> None:
+        log.warning("the server has no worker, so the %s ends until it has one", self.registration._name)
+        self.registration._drain = 0
+        self.registration.close()
+        if self.registration.state is not State.FENCED:
+            self.registration = self._prepare()

@@ -98,9 +98,20 @@ class Registered:
         self._serving = serving = self._prepare(f"-{os.getpid()}" if is_worker else "")
         endpoints, end = serving.registration._instance["endpoints"], monotonic() + _PROBE_TIME
 
+        def is_reachable() -> bool:
+            return any(_is_open(each["host"], each["port"]) for each in endpoints)
+
         def accepts_calls() -> bool:
             # The server opens its port after the lifespan has begun. Behind NAT, it may not reach its own address.
-            return self._has_request or monotonic() > end or any(_is_open(e["host"], e["port"]) for e in endpoints)
+            if serving.registration._started or is_reachable():
+                return True
+            if not self._has_request and monotonic() <= end:
+                return False
+            # A request proves that the port is open, which it may not have been at the last attempt.
+            if not (self._has_request and is_reachable()):
+                addresses = ", ".join(f"{each['host']}:{each['port']}" for each in endpoints)
+                log.warning("the server cannot reach its endpoint %s, and registers it unchecked", addresses)
+            return True
 
         has_signals = threading.current_thread() is threading.main_thread() and os.name == "posix"
         serving.start(accepts_calls, [signal.SIGTERM, signal.SIGINT] if has_signals else [])

@@ -4,24 +4,30 @@
 from __future__ import annotations
 
 import mmap
+import os
 import signal
 from time import monotonic
+from types import FrameType
 from typing import Any, Callable, NamedTuple
 
 from ._client import Client
+from ._flag import Flag
 from ._instance import Endpoint
-from ._serving import Serving
+from ._runtime import start_native_thread
+from ._serving import POLL, Serving
 from ._transport import log
 
 __all__ = ["hooks"]
 
 _Hook = Callable[[Any], None]
 _BOOT_TIME = 60.0
+_HEAD_START = 1.0  # For the master to begin its drain, when its workers have received the same signal.
+_BOOTED, _DRAINS, _DRAINED = range(3)
 
 
 class _Master(NamedTuple):
     serving: Serving
-    booted: mmap.mmap  # A byte that the workers share with the master.
+    flags: mmap.mmap  # The workers share these bytes with the master.
 
 
 _master: _Master | None = None  # Not in the hooks, because SIGHUP reads the configuration again, and replaces them.
@@ -40,15 +46,21 @@ def hooks(
 
     def when_ready(arbiter: Any) -> None:
         global _master
-        booted, patience = mmap.mmap(-1, 1), [monotonic() + _BOOT_TIME]
+        flags, patience = mmap.mmap(-1, 3), [monotonic() + _BOOT_TIME]
 
         def accepts_calls() -> bool:
+            if not arbiter.num_workers:  # After SIGWINCH. A worker that has merely died is replaced at once.
+                flags[_BOOTED] = 0
+            if flags[_BOOTED]:
+                patience.clear()
             if patience and monotonic() > patience[0]:
                 patience.clear()
                 log.warning("%s is not registered yet: no worker has called the hook post_worker_init", service)
-            return bool(booted[0])
+            return bool(flags[_BOOTED])
 
-        _master = _Master(Serving(client or Client(), service, id, endpoints, options), booted)
+        _master = _Master(Serving(client or Client(), service, id, endpoints, options), flags)
+        _master.serving.on_drain = lambda: flags.__setitem__(_DRAINS, 1)
+        _master.serving.on_drained = lambda: flags.__setitem__(_DRAINED, 1)
         _master.serving.start(accepts_calls, [signal.SIGTERM])
 
     return when_ready, _post_worker_init, _on_exit
@@ -56,9 +68,41 @@ def hooks(
 
 def _post_worker_init(worker: Any) -> None:
     if _master:
-        _master.booted[0] = 1
+        _hold_back_sigterm(_master)
+        _master.flags[_BOOTED] = 1
     else:
         log.warning("the server is not registered: its master has not called the hook when_ready at its start")
+
+
+def _hold_back_sigterm(master: _Master) -> None:
+    """Keep this worker during the drain, although SIGTERM has gone to all processes, as it does under systemd."""
+    handler, pid, flags = signal.getsignal(signal.SIGTERM), os.getpid(), master.flags
+    if not callable(handler):  # The worker installs its handler later, as that of Uvicorn does.
+        return
+    waiting = released = False
+
+    def wait() -> None:
+        nonlocal released
+        end, limit = monotonic() + _HEAD_START, 2 * master.serving.registration._closing_time
+        while not flags[_DRAINED] and monotonic() < end + (limit if flags[_DRAINS] else 0):
+            Flag().wait(POLL)
+        released = True
+        if not flags[_DRAINED]:  # Otherwise the master sends the signal.
+            os.kill(pid, signal.SIGTERM)
+
+    def handle(number: int, frame: FrameType | None) -> None:
+        nonlocal waiting
+        if released or flags[_DRAINED] or os.getpid() != pid:
+            handler(number, frame)
+        elif not waiting:
+            waiting = True
+            try:
+                start_native_thread(wait)
+            except RuntimeError:  # There is no room for a further thread.
+                handler(number, frame)
+
+    signal.signal(signal.SIGTERM, handle)
+    signal.siginterrupt(signal.SIGTERM, False)  # As gunicorn has set it.
 
 
 def _on_exit(arbiter: Any) -> None:

@@ -10,6 +10,10 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,6 +186,61 @@ final class ServersTest {
         stop(next, "TERM");
     }
 
+    @ParameterizedTest
+    @CsvSource({DEBIAN + ", -k sync", CONDA + ", -k gthread", CONDA + ", -k gevent"})
+    void workersOfGunicornOutlastTheDrainIfAllGetTheSignal(String python, String arguments) {
+        Program server = gunicorn(python, arguments + " orders:wsgi");
+        awaitListed(server, 1);
+        until(() -> calls.pids().size() == 2);
+
+        server.process().children().forEach(ProcessHandle::destroy);
+        stop(server, "TERM");
+
+        assertThat(server.output().lines().filter(line -> line.contains("Booting worker")))
+                .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "node-newest"})
+    void workersOfNodejsWaitForThePrimaryButNotForASilentConnection(String node) throws IOException {
+        int port = port();
+        Program server = start(port, node, SOURCES + "/orders.mjs cluster");
+        awaitListed(server, 1);
+        until(() -> calls.pids().size() == 2);
+
+        try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            server.process().children().forEach(ProcessHandle::destroy);
+            stop(server, "TERM");
+
+            assertThat(silent.getInputStream().read()).isEqualTo(-1);
+        }
+        assertThat(calls.pids()).hasSize(2);
+        assertThat(server.output()).doesNotContain("MusterWarning");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "node")
+    void clusterOfNodejsIsListedOnlyWhileAWorkerListens(String node) throws IOException {
+        Program server = start(port(), node, SOURCES + "/orders.mjs cluster");
+        awaitListed(server, 1);
+
+        Path broken = Files.createFile(cluster.folder().resolve(service));
+        server.process().children().forEach(ProcessHandle::destroyForcibly);
+        until(() -> view.instances().isEmpty());
+        Files.delete(broken);
+
+        awaitListed(server, 1);
+        assertThat(server.output()).contains("no worker listens");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "node")
+    void workerOfNodejsWarnsIfNobodyRegisters(String node) {
+        Program server = start(port(), node, SOURCES + "/orders.mjs forgotten");
+
+        until(() -> server.output().contains("its primary has not called serve"));
+    }
+
     /** Without gevent, {@link PackagesTest} leaves these tests of the package out. */
     @ParameterizedTest
     @ValueSource(strings = {DEBIAN, CONDA})
@@ -211,6 +270,8 @@ final class ServersTest {
                 Drivers.httpEndpoints(cluster),
                 "PYTHONPATH",
                 PYTHON + "/src:" + SOURCES,
+                "HOME",
+                cluster.folder().toString(),
                 "SERVICE",
                 service,
                 "ADDRESS",
