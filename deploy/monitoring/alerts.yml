@@ -275,12 +275,13 @@ groups:
             'muster explain {{ $labels.service }} --namespace {{ $labels.namespace }}' shows why. If the service was given up, deregister
             its instances and acknowledge its losses.
 
+      # A service whose last instance flaps is never down for long enough, so this rule goes on for 2 minutes after it was degraded.
       - alert: MusterServiceMostlyDown
         expr: >-
           max by (job, namespace, service) (
           sum without (state) (muster_service_instances{state="serving"})
           / sum without (state) (muster_service_instances{state=~"serving|starting|down|failing|held|lost"}) < 0.5
-          and ignoring (condition) muster_service_condition{condition="degraded", namespace!="muster"}
+          and ignoring (condition) last_over_time(muster_service_condition{condition="degraded", namespace!="muster"}[2m])
           and on (job, instance) topk by (job) (1, muster_fleet_revision))
         for: 5m
         labels: {severity: warning}
@@ -308,20 +309,21 @@ groups:
           description: >-
             Check the host and its network. If the host was removed, run 'muster losses acknowledge --host {{ $labels.host }}'.
 
-      # Without this rule, a missing or failing scrape of that page would look like a healthy fleet.
+      # Without this rule, a missing or failing scrape of that page, or a role that hides services, would look like a healthy fleet.
       - alert: MusterServicesNotScraped
         expr: >-
-          (max by (job) (muster_fleet_services{condition="down"} and on (job, instance) topk by (job) (1, muster_revision)) > 0
-          or group by (job) (last_over_time(muster_fleet_revision[1d])) and on (job) muster_build_info)
-          unless on (job) muster_fleet_revision
+          (max by (job) (muster_fleet_services{condition="down"} and on (job, instance) topk by (job) (1, muster_revision))
+          > (max by (job) (count by (job, instance) (muster_service_condition{condition="down"})) or 0 * group by (job) (muster_revision)))
+          or (group by (job) (last_over_time(muster_fleet_revision[1d])) and on (job) muster_build_info
+          unless on (job) muster_fleet_revision)
         for: 5m
         labels: {severity: warning}
         annotations:
           manual: docs/operating/monitoring.md#services-and-hosts
-          summary: "Services of {{ $labels.job }} are down or may be, but Prometheus does not get /metrics/services, which names them."
+          summary: "Services of {{ $labels.job }} are down or may be, but Prometheus does not get their names from /metrics/services."
           description: >-
             'muster services ls --troubled' names the services. Add the job for that page from the example prometheus.yml. If it is there,
-            the list of targets in Prometheus shows its error.
+            the list of targets in Prometheus shows its error. If the job works, give its role the permission to read all services.
 
       # For the job "services" in prometheus.yml.
       - alert: MusterServiceGone

@@ -334,6 +334,40 @@ tests:
           - {labels: '{alertname="MusterHostDown", host="dead"}', value: 1}
           - {labels: '{alertname="MusterHostDown", host="silent"}', value: 1}
 
+  - name: the last instance of a service flaps
+    interval: 1m
+    input_series:
+      - {series: 'muster_build_info{job="m", instance="a"}', values: '1x10'}
+      - {series: 'muster_fleet_revision{job="m", instance="a"}', values: '1x10'}
+      - {series: 'muster_service_condition{job="m", instance="a", service="s", condition="down"}', values: '1 stale 1 stale 1 stale 1 stale 1 stale 1'}
+      - {series: 'muster_service_condition{job="m", instance="a", service="s", condition="degraded"}', values: '_ 1 stale 1 stale 1 stale 1 stale 1 stale'}
+      - {series: 'muster_service_instances{job="m", instance="a", service="s", state="serving"}', values: '0 1 0 1 0 1 0 1 0 1 0'}
+      - {series: 'muster_service_instances{job="m", instance="a", service="s", state="down"}', values: '20 19 20 19 20 19 20 19 20 19 20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="MusterServiceMostlyDown"}', value: 1}
+
+  - name: the role of Prometheus hides a service that is down
+    interval: 1m
+    input_series:
+      - {series: 'muster_build_info{job="narrow", instance="a"}', values: '1x9'}
+      - {series: 'muster_revision{job="narrow", instance="a"}', values: '1x9'}
+      - {series: 'muster_fleet_revision{job="narrow", instance="a"}', values: '1x9'}
+      - {series: 'muster_fleet_services{job="narrow", instance="a", condition="down"}', values: '1x9'}
+      - {series: 'muster_build_info{job="wide", instance="a"}', values: '1x9'}
+      - {series: 'muster_revision{job="wide", instance="a"}', values: '1x9'}
+      - {series: 'muster_fleet_revision{job="wide", instance="a"}', values: '1x9'}
+      - {series: 'muster_fleet_services{job="wide", instance="a", condition="down"}', values: '1x9'}
+      - {series: 'muster_service_condition{job="wide", instance="a", service="s", condition="down"}', values: '1x9'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="MusterServicesNotScraped", job="narrow"}', value: 1}
+          - {labels: '{alertname="MusterServiceDown", job="wide"}', value: 1}
+
   - name: the page of services was never scraped, or is not any more
     interval: 1m
     input_series:

@@ -24,6 +24,7 @@ import dev.muster.client.MusterException;
 import dev.muster.client.Position;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceQuery;
 import dev.muster.client.ServiceView;
 import java.io.OutputStream;
 import java.lang.reflect.Method;
@@ -125,6 +126,7 @@ final class ClientApi {
                 Map.entry(KeyspaceSpec.class, KeyspaceSpec.of("invoice")),
                 Map.entry(LockRequest.class, LockRequest.of("more")),
                 Map.entry(Candidate.class, new IdleCandidate()),
+                Map.entry(ServiceQuery.class, ServiceQuery.all()),
                 Map.entry(LookupQuery.class, LookupQuery.of("orders")),
                 Map.entry(Moment.class, Moment.of(1)),
                 Map.entry(ServiceInstance.class, instance("more")));

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,11 +103,11 @@ final class MonitoringAlertsTest {
     }
 
     private static void setPayments(MusterClient client, InstanceStatus status) {
-        for (String id : List.of("a", "b")) {
-            client.writeDirect(Change.register(ServiceInstance.of("payments", id)
-                    .endpoint("http", "10.0.9.4", 80)
-                    .status(status)));
-        }
+        client.writeAllDirect(Stream.of("a", "b")
+                .<Change>map(id -> Change.register(ServiceInstance.of("payments", id)
+                        .endpoint("http", "10.0.9.4", 80)
+                        .status(status)))
+                .toList());
     }
 
     private void awaitFurther(Alertmanager alerts, String... calls) {

@@ -43,7 +43,13 @@ final class CommandErrorsTest {
             Map<String, String> environment = environment(cluster);
             String cause = "no leader is known: n1 has no majority, because it cannot reach n2, n3";
 
-            for (String read : List.of("services get orders", "services ls", "explain orders", "export")) {
+            for (String read : List.of(
+                    "services get orders",
+                    "services ls",
+                    "services ls --health",
+                    "hosts ls",
+                    "explain orders",
+                    "export")) {
                 InProcessCli.Result refused = InProcessCli.run(environment, read.split(" "));
                 assertThat(refused.exitCode()).as(read).isEqualTo(2);
                 assertThat(refused.err()).as(read).startsWith(cause).contains("add --consistency local");
@@ -51,7 +57,7 @@ final class CommandErrorsTest {
                 InProcessCli.Result local =
                         InProcessCli.run(environment, (read + " --consistency local --timeout 60s").split(" "));
                 assertThat(local.exitCode()).as(local.toString()).isZero();
-                assertThat(local.out()).as(read).containsAnyOf("o-1", "orders");
+                assertThat(local.out()).as(read).containsAnyOf("o-1", "orders", "127.0.0.1");
             }
             assertThat(InProcessCli.run(environment, "services", "deregister", "orders/o-1", "--timeout=10s")
                             .err())

@@ -10,6 +10,7 @@ import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.ExitMapper;
 import dev.muster.cli.context.MemoryShortage;
 import dev.muster.cli.output.Console;
+import dev.muster.client.Consistency;
 import dev.muster.host.StopSignal;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -97,6 +98,7 @@ final class Program {
         return problem instanceof CliException failure
                         && ClusterAvailability.lacksOnlyALeader(failure)
                         && command.getCommandSpec().findOption("--consistency") != null
+                        && !Consistency.LOCAL.equals(command.getParseResult().matchedOptionValue("--consistency", null))
                 ? new CliException(
                         failure.exitCode(),
                         failure.getMessage()

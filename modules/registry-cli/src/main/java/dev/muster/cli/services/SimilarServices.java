@@ -20,7 +20,7 @@ final class SimilarServices {
 
     /**
      * Returns a question with the same name in other namespaces, and with similar or longer names in this one. Works without a majority.
-     * Empty if the service exists, if there is no such name, or if the services cannot be listed.
+     * Empty if the service exists or has lost instances, if there is no such name, or if the services cannot be listed.
      */
     static Optional<String> suggest(MusterClient client, String namespace, String name) {
         List<ServiceSummary> services;
@@ -44,7 +44,20 @@ final class SimilarServices {
                 .map(each ->
                         each.service() + (each.namespace().equals(namespace) ? "" : " --namespace " + each.namespace()))
                 .toList();
-        return names.isEmpty() ? Optional.empty() : Optional.of("did you mean " + String.join(" or ", names) + "?");
+        return names.isEmpty() || hasLosses(client, namespace, name)
+                ? Optional.empty()
+                : Optional.of("did you mean " + String.join(" or ", names) + "?");
+    }
+
+    /** A service that has just lost all its instances is an outage, and no slip of the finger. */
+    private static boolean hasLosses(MusterClient client, String namespace, String name) {
+        try {
+            return client.fleet().services(namespace, Consistency.LOCAL).entries().stream()
+                    .anyMatch(
+                            each -> each.service().equals(name) && each.health().lost() > 0);
+        } catch (MusterException e) {
+            return false;
+        }
     }
 
     private static boolean resembles(String name, String known) {
