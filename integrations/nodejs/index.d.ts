@@ -103,7 +103,7 @@ export interface InstanceInit extends Partial<Pick<Instance, 'zone' | 'weight' |
 export interface RegistrationOptions {
   /** How long a killed process stays listed. Default: 10,000. */
   ttl?: number;
-  /** The time that callers get to learn that the instance ends. Default: 2,000. */
+  /** The time that callers get to learn that the instance ends. Default: 2,000, and 4,000 for `serve`. */
   drain?: number;
 }
 

@@ -68,6 +68,15 @@ export class Registration extends EventEmitter {
     return this.close();
   }
 
+  /**
+   * Registers as the same process as a closed registration, which keeps what operators have set, and fences nobody.
+   * @param {Registration} closed
+   */
+  succeed(closed) {
+    this.#epoch = closed.#epoch;
+    this.#incarnation = closed.#incarnation;
+  }
+
   [Symbol.asyncDispose]() {
     return this.close();
   }

@@ -25,6 +25,9 @@ import { path } from './transport.js';
 /** A SIGTERM this soon after another is a copy: systemd sends one to each process, and a parent passes its own on. */
 const ECHO = 1000;
 
+/** A caller whose node hangs needs about 3 s to move its view to another node. */
+const DRAIN = 4000;
+
 /**
  * Lists a server while it accepts calls, and drains it before its port closes. Documented in index.d.ts.
  * @param {Client} client
@@ -33,7 +36,7 @@ const ECHO = 1000;
  */
 export async function serve(client, logger, ...[server, instance, options = {}]) {
   checkKeys('options', options, ['ttl', 'drain', 'grace', 'signal']);
-  const { ttl = 10_000, drain = 2000, grace = 10_000, signal } = options;
+  const { ttl = 10_000, drain = DRAIN, grace = 10_000, signal } = options;
   checkTime('ttl', ttl, 1000);
   checkTime('drain', drain, 0);
   checkTime('grace', grace, 0);
@@ -63,6 +66,7 @@ export async function serve(client, logger, ...[server, instance, options = {}])
   if (server instanceof Server) server.once('close', stop);
   const primary = instance ? undefined : new Primary(logger);
   /** @type {Registration | undefined} */ let registration;
+  /** @type {Registration | undefined} */ let withdrawn;
   try {
     await Promise.race([host.started(stopping.signal), once(stopping.signal, 'abort')]);
     const hasListened = host.listens();
@@ -71,10 +75,12 @@ export async function serve(client, logger, ...[server, instance, options = {}])
       if (instance && !registration && host.listens()) {
         const id = cluster.isWorker ? `${instance.id}-${process.pid}` : instance.id; // Equal ids fence each other.
         registration = /** @type {Registration} */ (client.announce({ ...instance, id }, { ttl, drain }));
+        if (withdrawn) registration.succeed(withdrawn);
         registration.on('state', (state) => state === 'fenced' && stop());
       } else if (registration && !host.listens()) {
         logger.warn('no worker listens, so the instance is removed until one does');
         await registration.withdraw();
+        withdrawn = registration;
         if (registration.state !== 'fenced') registration = undefined;
       }
       await pause(POLL, stopping.signal);

@@ -176,6 +176,58 @@ class ServerTest(ProgramTest):
             on_exit(arbiter)
         """)
 
+    def test_gunicorn_is_the_same_process_when_its_workers_return(self):
+        """So the registry keeps the drain of an operator."""
+        self.run_program("""
+            import muster.gunicorn, types
+            arbiter = types.SimpleNamespace(num_workers=1)
+            when_ready, post_worker_init, _ = muster.gunicorn.hooks(name, "a", URL, client=client)
+            def statuses():
+                found = client._transport.call("GET", f"/v1/services/{name}?all=true").body["instances"]
+                return [instance["status"] for instance in found]
+            when_ready(arbiter)
+            post_worker_init(None)
+            until(statuses)
+            client._transport.call("PATCH", f"/v1/services/{name}/a", {"status": "draining"})
+            arbiter.num_workers = 0
+            until(lambda: not statuses())
+            arbiter.num_workers = 1
+            post_worker_init(None)
+            until(statuses)
+            assert statuses() == ["draining"], statuses()
+        """)
+
+    def test_gunicorn_that_ends_without_its_last_hook_is_removed(self):
+        self.run_program("""
+            import muster.gunicorn, types
+            if not (master := os.fork()):
+                when_ready, post_worker_init, _ = muster.gunicorn.hooks(name, "a", URL, client=client, ttl=600)
+                when_ready(types.SimpleNamespace(num_workers=1))
+                post_worker_init(None)
+                until(lambda: client.lookup(name))
+                import atexit
+                atexit._run_exitfuncs()  # The rest of an exit would wait for the watchdog of the parent.
+                os._exit(0)
+            assert os.waitpid(master, 0)[1] == 0
+            assert not client.lookup(name)
+        """)
+
+    def test_asgi_in_gunicorn_points_to_the_hooks(self):
+        self.run_program("""
+            import asyncio, muster.asgi
+            messages, events = [], ["lifespan.shutdown", "lifespan.startup"]
+            logging.getLogger("muster").addFilter(lambda record: messages.append(record.getMessage()))
+            os.environ["SERVER_SOFTWARE"] = "gunicorn/25.1.0"
+            async def receive():
+                return {"type": events.pop()}
+            async def nothing(*_):
+                pass
+            with socket.create_server(("127.0.0.1", 0)) as port:
+                app = muster.asgi.Registered(nothing, name, "a", "http://%s:%d" % port.getsockname(), client=client)
+                asyncio.run(app({"type": "lifespan"}, receive, nothing))
+            assert any("muster.gunicorn.hooks" in text for text in messages), messages
+        """)
+
     def test_asgi_warns_of_an_endpoint_that_it_cannot_reach(self):
         self.run_program("""
             import asyncio, muster.asgi

@@ -60,6 +60,11 @@ class Registration(Task):
         """Wait for the first acceptance. If the timeout of the client raises an error, the attempts go on."""
         self._wait()
 
+    def _succeed(self, closed: Registration) -> Registration:
+        """Register as the same process as `closed`, which keeps what operators have set, and fences nobody."""
+        self._epoch, self._incarnation = closed._epoch, closed._incarnation
+        return self
+
     def _start(self) -> None:
         self._listener.start()
         try:

@@ -16,6 +16,7 @@ from ._runtime import start_native_thread
 from ._transport import log
 
 POLL = 0.1
+DRAIN = 4.0  # A caller whose node hangs needs about 3 s to move its view to another node.
 
 
 class Serving:
@@ -25,7 +26,7 @@ class Serving:
         self, client: Client, service: str, id: str, endpoints: Iterable[str | Endpoint], options: Mapping[str, Any]
     ) -> None:
         """Check the arguments, which are those of `Client.register`."""
-        arguments = inspect.signature(client.register).bind(service, id, *endpoints, **options)
+        arguments = inspect.signature(client.register).bind(service, id, *endpoints, **{"drain": DRAIN, **options})
         arguments.apply_defaults()
         self._prepare: Callable[[], Registration] = lambda: client._prepare(**arguments.arguments)
         self.registration = self._prepare()
@@ -51,6 +52,8 @@ class Serving:
 
     def end(self) -> None:
         """Remove the instance. The port is closed already, so a drain would help nobody."""
+        if os.getpid() != self._pid:
+            return
         self._signal = None
         self.registration._drain = 0
         self._stop.set()
@@ -97,4 +100,4 @@ class Serving:
         self.registration._drain = 0
         self.registration.close()
         if self.registration.state is not State.FENCED:
-            self.registration = self._prepare()
+            self.registration = self._prepare()._succeed(self.registration)

@@ -33,7 +33,7 @@ class Registered:
 
     It registers the instance when the port accepts connections. At SIGTERM and SIGINT it drains the instance before the
     server learns of the signal. Each of several workers adds its pid to the id, because equal ids fence each other.
-    `client` is by default one that the environment variables configure.
+    `drain` is 4 s by default, and `client` one that the environment variables configure.
     """
 
     def __init__(
@@ -94,7 +94,12 @@ class Registered:
                 await send_event({"type": f"{phase}.complete"})
 
     def _begin(self) -> None:
-        is_worker = multiprocessing.parent_process() or os.environ.get("SERVER_SOFTWARE", "").startswith("gunicorn")
+        if in_gunicorn := os.environ.get("SERVER_SOFTWARE", "").startswith("gunicorn"):
+            log.warning(
+                "each reload of gunicorn will unlist this server until its new workers have started "
+                "(expected: muster.gunicorn.hooks in place of muster.asgi.Registered)"
+            )
+        is_worker = in_gunicorn or multiprocessing.parent_process()
         self._serving = serving = self._prepare(f"-{os.getpid()}" if is_worker else "")
         endpoints, end = serving.registration._instance["endpoints"], monotonic() + _PROBE_TIME
 

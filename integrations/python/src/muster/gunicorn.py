@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import atexit
 import mmap
 import os
 import signal
@@ -41,7 +42,7 @@ def hooks(
         when_ready, post_worker_init, on_exit = muster.gunicorn.hooks("orders", "orders-1", "http://10.0.0.5:8000")
 
     The master registers one instance as soon as a worker has loaded the application. At SIGTERM it drains the instance
-    before it closes the port. `client` is by default one that the environment variables configure.
+    before it closes the port, by default for 4 s. `client` is by default one that the environment variables configure.
     """
 
     def when_ready(arbiter: Any) -> None:
@@ -62,6 +63,7 @@ def hooks(
         _master.serving.on_drain = lambda: flags.__setitem__(_DRAINS, 1)
         _master.serving.on_drained = lambda: flags.__setitem__(_DRAINED, 1)
         _master.serving.start(accepts_calls, [signal.SIGTERM])
+        atexit.register(_master.serving.end)  # If several workers fail to boot, gunicorn can end without on_exit.
 
     return when_ready, _post_worker_init, _on_exit
 
@@ -79,7 +81,7 @@ def _hold_back_sigterm(master: _Master) -> None:
     handler, pid, flags = signal.getsignal(signal.SIGTERM), os.getpid(), master.flags
     if not callable(handler):  # The worker installs its handler later, as that of Uvicorn does.
         return
-    waiting = released = False
+    waiting = released = passed_on = False
 
     def wait() -> None:
         nonlocal released
@@ -87,12 +89,15 @@ def _hold_back_sigterm(master: _Master) -> None:
         while not flags[_DRAINED] and monotonic() < end + (limit if flags[_DRAINS] else 0):
             Flag().wait(POLL)
         released = True
-        if not flags[_DRAINED]:  # Otherwise the master sends the signal.
+        if flags[_DRAINED]:  # The master sends the signal now, unless it waits for this worker during a reload.
+            Flag().wait(_HEAD_START)
+        if not passed_on:
             os.kill(pid, signal.SIGTERM)
 
     def handle(number: int, frame: FrameType | None) -> None:
-        nonlocal waiting
+        nonlocal waiting, passed_on
         if released or flags[_DRAINED] or os.getpid() != pid:
+            passed_on = True
             handler(number, frame)
         elif not waiting:
             waiting = True

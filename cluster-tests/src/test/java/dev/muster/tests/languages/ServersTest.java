@@ -4,7 +4,9 @@ package dev.muster.tests.languages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.muster.client.Change;
 import dev.muster.client.InstanceStatus;
+import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
@@ -104,6 +106,19 @@ final class ServersTest {
         until(() -> !before.containsAll(calls.pids()));
 
         assertThat(client.lookup(service).instances()).isEqualTo(registered);
+        stop(server, "TERM");
+    }
+
+    /** During a reload, the master of gunicorn 25 takes no signal until the old workers have ended. */
+    @ParameterizedTest
+    @ValueSource(strings = CONDA)
+    void gunicornStopsDuringAReload(String python) {
+        Program server = gunicorn(python, "--graceful-timeout 3600 orders:wsgi");
+        awaitListed(server, 1);
+        until(() -> calls.pids().size() == 2);
+
+        server.signal("HUP");
+
         stop(server, "TERM");
     }
 
@@ -231,6 +246,22 @@ final class ServersTest {
 
         awaitListed(server, 1);
         assertThat(server.output()).contains("no worker listens");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "node")
+    void drainOfAnOperatorOutlastsACrashOfAllWorkers(String node) throws IOException {
+        Program server = start(port(), node, SOURCES + "/orders.mjs cluster");
+        ServiceInstance listed = awaitListed(server, 1).get(0);
+        client.writeDirect(Change.update(listed.key(), InstanceUpdate.none().status(InstanceStatus.DRAINING)));
+
+        Path broken = Files.createFile(cluster.folder().resolve(service));
+        server.process().children().forEach(ProcessHandle::destroyForcibly);
+        until(() -> view.snapshot().all().isEmpty());
+        Files.delete(broken);
+        until(() -> !view.snapshot().all().isEmpty());
+
+        assertThat(view.snapshot().all()).extracting(ServiceInstance::status).containsExactly(InstanceStatus.DRAINING);
     }
 
     @ParameterizedTest
