@@ -60,7 +60,9 @@ public final class ApplyCommand implements Callable<Integer> {
 
     @Option(
             names = "--keep-services",
-            description = "With --prune: refuses to remove the last instance of a service, also with --yes.")
+            description =
+                    "With --prune: refuses to remove the last instance of a service, also with --yes."
+                            + " Needs --yes to remove all instances that are up, or any instance if an entry of a folder was skipped.")
     private boolean keepServices;
 
     @Option(

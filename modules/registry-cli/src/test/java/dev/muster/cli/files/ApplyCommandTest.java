@@ -237,9 +237,32 @@ final class ApplyCommandTest {
 
         assertThat(apply(write(owner, item("a", "")), "--prune").talk())
                 .contains("/db/a: this removes its check", "1 changed");
-        assertThat(apply(write(owner, item("b", CHECK)), "--prune", "--keep-services")
-                        .talk())
+        assertThat(apply(write(owner, item("b", CHECK)), "--prune").talk())
                 .contains("/db: this removes all instances that are up", "1 removed");
+    }
+
+    @Test
+    void keepServicesRemovesAllThatServesOnlyWithYes() throws IOException {
+        declare(item("a", ""));
+        Path unproven = write(owner, item("b", CHECK));
+
+        assertThat(apply(unproven, "--prune", "--keep-services").exitCode()).isEqualTo(4);
+        assertThat(listed()).extracting(ServiceInstance::id).containsExactly("a");
+        assertThat(apply(unproven, "--prune", "--keep-services", "--yes").talk())
+                .contains("1 removed");
+    }
+
+    @Test
+    void keepServicesKeepsThePartOfAServiceInAMisnamedFile() throws IOException {
+        Path zones = Files.createDirectory(folder.resolve("zones"));
+        Files.move(write(owner, item("a", "")), zones.resolve("east.yaml"));
+        Path west = Files.move(write(owner, item("b", "")), zones.resolve("west.yaml"));
+        assertThat(apply(zones).exitCode()).isZero();
+        Files.move(west, zones.resolve("west.yam"));
+
+        assertThat(apply(zones, "--prune", "--keep-services").exitCode()).isEqualTo(4);
+        assertThat(listed()).hasSize(2);
+        assertThat(apply(zones, "--prune").talk()).contains("/db: this removes 1 of its instances", "1 removed");
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceInstance;
 import dev.muster.config.check.Check;
+import dev.muster.sync.reconcile.InstanceRules;
 import dev.muster.sync.reconcile.Owner;
 import dev.muster.sync.reconcile.PackedInstance;
 import dev.muster.sync.reconcile.Reserved;
@@ -52,6 +53,11 @@ public final class Export {
         instances.forEachOrdered(instance -> {
             String owner = Owner.of(instance).flatMap(Owner::nameInFiles).orElse(NO_OWNER);
             byOwner.computeIfAbsent(owner, unused -> new ArrayList<>()).add(new PackedInstance(instance));
+            InstanceRules.problem(instance.metadata(
+                            Owner.METADATA_KEY, Owner.ofFile(owner).text()))
+                    .ifPresent(problem -> warnings.accept(
+                            instance.key() + ": apply will refuse this instance together with the entry "
+                                    + Owner.METADATA_KEY + ": " + problem + "; correct it in the file"));
             String values = item(instance, warnings).toString();
             hasInvisible |= values.codePoints().anyMatch(each -> Character.getType(each) == Character.FORMAT);
         });

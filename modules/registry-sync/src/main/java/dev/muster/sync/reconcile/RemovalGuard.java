@@ -112,9 +112,7 @@ final class RemovalGuard {
 
     private void judgeService(ServiceName service, int removed) {
         if (remaining.contains(service)) {
-            if (losingServers.contains(service) && !served.contains(service)) {
-                findings.warnings().add(service + ": this removes all instances that are up; no other one is up yet");
-            }
+            judgePart(service, removed);
             return;
         }
         String removal = service + ": this removes the service, with its "
@@ -123,6 +121,25 @@ final class RemovalGuard {
             findings.obstacles().add(removal + "; if no file is missing or cut, omit --keep-services");
         } else if (modes.contains(Mode.INPUT_SKIPPED) && !modes.contains(Mode.CONFIRMED)) {
             findings.obstacles().add(removal + "; if no skipped entry declares it, add --yes");
+        } else {
+            findings.warnings().add(removal);
+        }
+    }
+
+    /** Judges the removals from a service that keeps an instance. */
+    private void judgePart(ServiceName service, int removed) {
+        if (losingServers.contains(service) && !served.contains(service)) {
+            doubt(service + ": this removes all instances that are up; no other one is up yet", "if that is intended");
+        } else if (modes.contains(Mode.INPUT_SKIPPED)) {
+            doubt(
+                    service + ": this removes " + removed + " of its instances, and an entry was skipped",
+                    "if no skipped entry declares them");
+        }
+    }
+
+    private void doubt(String removal, String condition) {
+        if (modes.contains(Mode.KEEP_SERVICES) && !modes.contains(Mode.CONFIRMED)) {
+            findings.obstacles().add(removal + "; " + condition + ", add --yes");
         } else {
             findings.warnings().add(removal);
         }

@@ -232,6 +232,21 @@ final class InstanceFilesTest {
     }
 
     @Test
+    void exportWarnsOfMetadataWithoutRoomForAnOwner() {
+        ServiceInstance full =
+                ServiceInstance.of(InstanceKey.of("default", "db", "a")).endpoint("sql", "h", 1);
+        for (int i = 0; i < 64; i++) {
+            full = full.metadata("key" + i, "value");
+        }
+        List<String> warnings = new ArrayList<>();
+
+        String text = String.join("", parts(new Export(Stream.of(full), warnings::add)));
+
+        assertThat(read(text).problems()).hasSize(1);
+        assertThat(warnings).singleElement().asString().contains("default/db/a", "muster.owner", "65 pairs");
+    }
+
+    @Test
     void interruptedExportIsNoValidFile() {
         List<String> parts = parts(new Export(manyOfTwoOwners(), Assertions::fail));
 
