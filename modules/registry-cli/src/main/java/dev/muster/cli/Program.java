@@ -95,16 +95,16 @@ final class Program {
 
     /** Adds how to read without a leader, if the command can do that. */
     private static Exception withWayToRead(Exception problem, CommandLine command) {
-        return problem instanceof CliException failure
-                        && ClusterAvailability.lacksOnlyALeader(failure)
-                        && command.getCommandSpec().findOption("--consistency") != null
-                        && !Consistency.LOCAL.equals(command.getParseResult().matchedOptionValue("--consistency", null))
-                ? new CliException(
-                        failure.exitCode(),
-                        failure.getMessage()
-                                + "; to read the last state of a node, which may be outdated, add --consistency local",
-                        failure)
-                : problem;
+        if (!(problem instanceof CliException failure)
+                || !ClusterAvailability.lacksOnlyALeader(failure)
+                || command.getCommandSpec().findOption("--consistency") == null) {
+            return problem;
+        }
+        boolean isLocal = Consistency.LOCAL.equals(command.getParseResult().matchedOptionValue("--consistency", null));
+        String advice = isLocal
+                ? "; a local read needs no leader, but no node has answered it in time: try a longer --timeout"
+                : "; to read the last state of a node, which may be outdated, add --consistency local";
+        return new CliException(failure.exitCode(), failure.getMessage() + advice, failure);
     }
 
     /** Reports an invalid command line. */

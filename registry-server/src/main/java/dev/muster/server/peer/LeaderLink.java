@@ -72,7 +72,8 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
                         Reason.REASON_UNAVAILABLE,
                         known.leads()
                                 ? "this node has just become the leader; try again"
-                                : "no leader is known; try again"));
+                                : "no leader is known, and an election needs a majority of the nodes; try again, or read with"
+                                        + " the consistency local, which may be outdated"));
             }
             return confirmAt(known.leaderAddress());
         });

@@ -4,59 +4,66 @@ package dev.muster.cli.services;
 import dev.muster.client.Consistency;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
-import dev.muster.client.ServiceSummary;
 import dev.muster.config.Spelling;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Suggests services for a name that has no instances. Stateless. */
+/** Suggests a next step for a name that has no instances. Stateless. */
 final class SimilarServices {
-    private static final int MAX_COMPARED = 10_000;
+    private static final int MAX_COMPARED = 100_000;
     private static final int MAX_SUGGESTED = 3;
     private static final int MIN_PART_CHARS = 3;
+
+    private record Name(String namespace, String service) {}
 
     private SimilarServices() {}
 
     /**
-     * Returns a question with the same name in other namespaces, and with similar or longer names in this one. Works without a majority.
-     * Empty if the service exists or has lost instances, if there is no such name, or if the services cannot be listed.
+     * Returns a question with the same name in other namespaces, and with similar or longer names in this one. A service that has lost all
+     * its instances is an outage and no typing error, so it gets a pointer to the cause. Works without a majority. Empty if the service
+     * exists, if there is no such name, or if the services cannot be listed.
      */
-    static Optional<String> suggest(MusterClient client, String namespace, String name) {
-        List<ServiceSummary> services;
+    static Optional<String> suggest(MusterClient client, String namespace, String service) {
+        Name typed = new Name(namespace, service);
+        List<Name> listed;
         try {
-            services =
-                    client.services("", Consistency.LOCAL).limit(MAX_COMPARED).toList();
+            listed = client.services("", Consistency.LOCAL)
+                    .limit(MAX_COMPARED)
+                    .map(each -> new Name(each.namespace(), each.service()))
+                    .toList();
         } catch (MusterException e) {
             return Optional.empty();
         }
-        if (services.stream()
-                .anyMatch(each ->
-                        each.namespace().equals(namespace) && each.service().equals(name))) {
+        if (listed.contains(typed)) {
             return Optional.empty();
         }
-        List<String> names = services.stream()
+        List<Name> lost = withLosses(client, namespace);
+        if (lost.contains(typed)) {
+            return Optional.of("instances of " + service + " were lost: see why with 'muster explain " + service + "'");
+        }
+        List<String> names = Stream.concat(listed.stream(), lost.stream())
                 .filter(each -> each.namespace().equals(namespace)
-                        ? resembles(name, each.service())
-                        : each.service().equals(name))
-                .sorted(Comparator.comparingInt(each -> Spelling.distance(name, each.service())))
+                        ? resembles(service, each.service())
+                        : each.service().equals(service))
+                .distinct()
+                .sorted(Comparator.comparingInt(each -> Spelling.distance(service, each.service())))
                 .limit(MAX_SUGGESTED)
                 .map(each ->
                         each.service() + (each.namespace().equals(namespace) ? "" : " --namespace " + each.namespace()))
                 .toList();
-        return names.isEmpty() || hasLosses(client, namespace, name)
-                ? Optional.empty()
-                : Optional.of("did you mean " + String.join(" or ", names) + "?");
+        return names.isEmpty() ? Optional.empty() : Optional.of("did you mean " + String.join(" or ", names) + "?");
     }
 
-    /** A service that has just lost all its instances is an outage, and no slip of the finger. */
-    private static boolean hasLosses(MusterClient client, String namespace, String name) {
+    private static List<Name> withLosses(MusterClient client, String namespace) {
         try {
             return client.fleet().services(namespace, Consistency.LOCAL).entries().stream()
-                    .anyMatch(
-                            each -> each.service().equals(name) && each.health().lost() > 0);
+                    .filter(each -> each.health().lost() > 0)
+                    .map(each -> new Name(namespace, each.service()))
+                    .toList();
         } catch (MusterException e) {
-            return false;
+            return List.of();
         }
     }
 
