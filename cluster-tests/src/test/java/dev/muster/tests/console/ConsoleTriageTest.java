@@ -35,11 +35,11 @@ final class ConsoleTriageTest {
     @ClusterTest(embedded = true, nodes = 1, settings = "http.hosts=worst.example.com")
     void oneLossOfFortyIsNoIncidentAndOneServingOfTwentyComesFirst(TestCluster cluster) throws Exception {
         register(cluster, "cache", 39, 39);
-        lose(cluster, "10.0.0.1", "z-1");
+        lose(cluster, "10.0.8.1", "z-1");
         Browser browser = BROWSER.open(cluster.node(1), "");
         browser.awaitText("1 service is slightly degraded.");
         browser.awaitText("was not renewed within 2 s");
-        assertThat(browser.texts(".health.warn, .health.bad, .level.warn, .level.bad"))
+        assertThat(browser.texts(".health.warn, .health.bad, .level.warn, .level.bad, [data-failed]"))
                 .isEmpty();
         check(browser, "minor");
 

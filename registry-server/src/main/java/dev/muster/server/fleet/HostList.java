@@ -12,6 +12,7 @@ import dev.muster.v1.NameCount;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Lists hosts with their instances and losses. Stateless. */
 public final class HostList {
@@ -54,20 +55,20 @@ public final class HostList {
         if (namespace.isEmpty()) {
             view.hostsInMaintenance().forEach(hosts::add);
         }
+        Set<ServiceName> minor =
+                services.stream().filter(Tally::isMinor).map(Tally::name).collect(Collectors.toSet());
         return hosts.stream()
-                .map(host -> view.tally(host, items.get(host), losses.get(host)))
+                .map(host -> view.tally(host, items.get(host), losses.get(host)).among(minor))
                 .toList();
     }
 
     private static FleetHost describe(VisibleFleet view, Tally<String> host) {
-        Set<ServiceName> services = new HashSet<>();
-        host.items().forEach(item -> services.add(item.instance().key().service()));
-        host.losses().forEach(loss -> services.add(loss.name().service()));
+        Set<ServiceName> services = host.services();
         Page<NameCount> zones = NameCounts.mostFrequent(host.profiles().map(Profile::zone));
         FleetHost.Builder described = FleetHost.newBuilder()
                 .setHost(host.name())
                 .setCondition(host.condition())
-                .setMinor(host.trouble().isMinor())
+                .setMinor(host.isMinor())
                 .setCounts(host.counts())
                 .setServices(services.size())
                 .setServicesDown((int) services.stream().filter(view::isDown).count())

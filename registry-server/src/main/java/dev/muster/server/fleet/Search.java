@@ -2,7 +2,9 @@
 package dev.muster.server.fleet;
 
 import dev.muster.core.name.HostNames;
+import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.selector.MetadataSelector;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Predicate;
@@ -12,9 +14,9 @@ import java.util.stream.Stream;
 
 /** Finds services and their instances by whatever an operator has at hand. Parses only instances that may match. Immutable. */
 final class Search {
-    /** A URL, or a host with a port. */
+    /** A URL, also after the name of its endpoint, or a host with a port. */
     private static final Pattern ADDRESS = Pattern.compile(
-            "(?:(?<scheme>[a-z][a-z0-9+.-]*)://)?(?:\\[(?<ipv6>[^\\]]+)\\]|(?<host>[^:/=\\[]+))(?::(?<port>[0-9]{1,5}))?(?:/.*)?");
+            "(?:(?:[a-z0-9._-]+=)?(?<scheme>[a-z][a-z0-9+.-]*)://)?(?:\\[(?<ipv6>[^\\]]+)\\]|(?<host>[^:/=\\[]+))(?::(?<port>[0-9]{1,5}))?(?:/.*)?");
 
     private final String text;
 
@@ -25,6 +27,7 @@ final class Search {
     private final int port;
 
     private final Predicate<Inventory.Item> hasEntry;
+    private final Predicate<Inventory.Item> isSelected;
 
     Search(String typed) {
         text = ServiceName.lowerCase(typed);
@@ -35,6 +38,16 @@ final class Search {
         port = isAddress && address.group("port") != null ? Integer.parseInt(address.group("port")) : 0;
         int sign = typed.indexOf('=');
         hasEntry = sign > 0 ? withEntry(typed.substring(0, sign), typed.substring(sign + 1)) : item -> false;
+        isSelected = typed.contains(",") || typed.contains("!") ? selectedBy(typed) : item -> false;
+    }
+
+    private static Predicate<Inventory.Item> selectedBy(String typed) {
+        try {
+            MetadataSelector selector = MetadataSelector.parse(typed);
+            return item -> selector.matches(item.instance().toInstance().getMetadataMap());
+        } catch (MetadataSelector.InvalidException otherText) {
+            return item -> false;
+        }
     }
 
     private static Predicate<Inventory.Item> withEntry(String key, String value) {
@@ -69,16 +82,20 @@ final class Search {
                         .filter(this::matches)
                         .map(item -> item.instance().id()),
                 service.losses().stream()
-                        .filter(loss -> mentions(loss.name().id(), loss.profile())
+                        .filter(loss -> mentions(loss.name(), loss.profile())
                                 || loss.profile().hosts().contains(host))
                         .map(loss -> loss.name().id()));
     }
 
     private boolean matches(Inventory.Item item) {
-        return mentions(item.instance().id(), item.profile()) || hasEndpoint(item) || hasEntry.test(item);
+        return mentions(item.instance().key(), item.profile())
+                || hasEndpoint(item)
+                || hasEntry.test(item)
+                || isSelected.test(item);
     }
 
-    private boolean mentions(String id, Profile profile) {
+    private boolean mentions(InstanceName name, Profile profile) {
+        String id = text.contains("/") ? name.service() + "/" + name.id() : name.id();
         return ServiceName.lowerCase(id).contains(text)
                 || ServiceName.lowerCase(profile.version()).contains(text)
                 || profile.hosts().stream().anyMatch(each -> each.contains(text));

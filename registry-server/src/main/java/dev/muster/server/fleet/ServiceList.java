@@ -54,7 +54,7 @@ public final class ServiceList {
                 .setNamespace(service.name().namespace())
                 .setService(service.name().service())
                 .setCondition(service.condition())
-                .setMinor(service.trouble().isMinor())
+                .setMinor(service.isMinor())
                 .addAllFound(Iterables.limit(found, SHOWN_IDS))
                 .setFoundTotal(found.size())
                 .setCounts(service.counts())

@@ -3,6 +3,7 @@ package dev.muster.server.fleet;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import dev.muster.core.name.ServiceName;
 import dev.muster.server.check.CheckState;
 import dev.muster.status.Trouble;
 import dev.muster.v1.Condition;
@@ -12,6 +13,7 @@ import dev.muster.v1.InstanceCounts;
 import dev.muster.v1.MaintenanceRecord;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,20 +22,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param losses also those that do not count because of the present maintenance
  * @param maintenance that of the service or the host as a whole
+ * @param ofMinorService whether this is a host with a single instance, such as a pod, whose service has only minor trouble
  */
 record Tally<N>(
         N name,
         List<Inventory.Item> items,
         List<Loss> losses,
         InstanceCounts counts,
-        @Nullable MaintenanceRecord maintenance) {
+        @Nullable MaintenanceRecord maintenance,
+        boolean ofMinorService) {
     static <N> Tally<N> of(
             VisibleFleet view,
             N name,
             List<Inventory.Item> items,
             List<Loss> losses,
             @Nullable MaintenanceRecord maintenance) {
-        return new Tally<>(name, items, losses, count(view, items, losses), maintenance);
+        return new Tally<>(name, items, losses, count(view, items, losses), maintenance, false);
     }
 
     static InstanceCounts count(VisibleFleet view, List<Inventory.Item> items, List<Loss> losses) {
@@ -79,14 +83,16 @@ record Tally<N>(
     static <N> ConditionCounts conditions(List<Tally<N>> all) {
         Multiset<Condition> conditions = HashMultiset.create();
         all.forEach(each -> conditions.add(each.condition()));
+        Multiset<Condition> minor = HashMultiset.create();
+        all.stream().filter(Tally::isMinor).forEach(each -> minor.add(each.condition()));
         return ConditionCounts.newBuilder()
                 .setTotal(all.size())
                 .setDown(conditions.count(Condition.CONDITION_DOWN))
                 .setDegraded(conditions.count(Condition.CONDITION_DEGRADED))
                 .setHealthy(conditions.count(Condition.CONDITION_HEALTHY))
                 .setMaintenance(conditions.count(Condition.CONDITION_MAINTENANCE))
-                .setMinor((int)
-                        all.stream().filter(each -> each.trouble().isMinor()).count())
+                .setMinor(minor.count(Condition.CONDITION_DEGRADED))
+                .setMinorDown(minor.count(Condition.CONDITION_DOWN))
                 .build();
     }
 
@@ -113,6 +119,26 @@ record Tally<N>(
 
     Trouble trouble() {
         return new Trouble(condition(), counts);
+    }
+
+    boolean isMinor() {
+        return trouble().isMinor() || (ofMinorService && condition() == Condition.CONDITION_DOWN);
+    }
+
+    /** Returns this host, judged by its service if it has a single instance: the end of one instance says nothing about a host. */
+    Tally<N> among(Set<ServiceName> minorServices) {
+        boolean isSingle = items.size() + losses.size() == 1;
+        return isSingle && minorServices.containsAll(services())
+                ? new Tally<>(name, items, losses, counts, maintenance, true)
+                : this;
+    }
+
+    /** Of instances and losses. */
+    Set<ServiceName> services() {
+        return Stream.concat(
+                        items.stream().map(item -> item.instance().key().service()),
+                        losses.stream().map(loss -> loss.name().service()))
+                .collect(Collectors.toSet());
     }
 
     Place place(FleetOrder order) {

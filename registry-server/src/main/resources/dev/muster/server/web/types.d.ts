@@ -83,7 +83,7 @@ export type HeldLock = {
 };
 
 export type Condition = 'down' | 'degraded' | 'maintenance' | 'healthy';
-export type Conditions = Record<Condition | 'total' | 'minor', number>;
+export type Conditions = Record<Condition | 'total' | 'minor' | 'minorDown', number>;
 export type Counts = Record<
   | 'instances'
   | 'serving'

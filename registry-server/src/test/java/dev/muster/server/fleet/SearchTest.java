@@ -29,6 +29,13 @@ final class SearchTest extends FleetFixture {
         owner=Pay                 | ''
         gone-1                    | orders[gone-1] 1
         10.0.9.9:80               | orders[gone-1] 1
+        web/w-2                   | web[w-2] 1
+        default/orders/gone-1     | orders[gone-1] 1
+        orders/w-2                | ''
+        api=http://10.0.0.5:80    | orders[k7f-2] 1
+        team,team!=Pay            | web[w-3] 1
+        !team                     | web[w-1, w-2, w-10] 3
+        team,                     | ''
         =                         | ''
         """)
     void findsInstancesByIdAddressVersionAndMetadata(String text, String expected) {

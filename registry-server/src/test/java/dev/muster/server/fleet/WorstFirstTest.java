@@ -53,6 +53,22 @@ final class WorstFirstTest extends FleetFixture {
     }
 
     @Test
+    void hostWithASingleInstanceIsAsMinorAsItsService() {
+        add("cache", 39, 0);
+        add("pair", 1, 0);
+        expire(leased("pod", "cache/a"));
+        expire(leased("dead", "cache/b", "cache/c"));
+        expire(leased("half", "pair/a"));
+
+        assertThat(hosts())
+                .filteredOn(FleetHost::getMinor)
+                .extracting(FleetHost::getHost, FleetHost::getCondition)
+                .containsExactly(tuple("pod", Condition.CONDITION_DOWN));
+        assertThat(summary().getHosts().getDown()).isEqualTo(3);
+        assertThat(summary().getHosts().getMinorDown()).isOne();
+    }
+
+    @Test
     void groupOfLossesIsAsBadAsItsHostOrItsWorstService() {
         add("cache", 39, 0);
         expire(leased("dead", "cache/a", "cache/b"));

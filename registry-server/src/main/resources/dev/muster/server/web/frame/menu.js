@@ -13,7 +13,7 @@ const WITH_NAMESPACE = ['', 'services', 'hosts', 'checks'];
 /** @type {(context: Context) => Record<string, number | undefined>} */
 const failures = ({ fleet, cluster, sites }) => ({
   services: fleet.value?.services.down,
-  hosts: fleet.value?.hosts.down,
+  hosts: fleet.value && fleet.value.hosts.down - fleet.value.hosts.minorDown,
   checks: fleet.value?.failingChecks,
   sites: sites.value?.sites.filter(({ state }) => state.level === 'bad').length,
   nodes: cluster.value?.nodes.filter(({ status }) => !status?.ready).length,

@@ -167,7 +167,7 @@ function silence({ held }, hosts) {
     held > 0 &&
     html`<${Card} title="Silent, but still listed">
     <ul>${rows}</ul>
-    ${elsewhere > 0 && html`<p class="card-foot">${count(elsewhere, 'instance')} on further hosts.</p>`}
+    ${elsewhere > 0 && html`<p class="card-foot">${count(elsewhere, 'instance')} on <a href=${link(['hosts'])}>further hosts</a>.</p>`}
   <//>`
   );
 }

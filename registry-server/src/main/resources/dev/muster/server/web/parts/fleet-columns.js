@@ -55,7 +55,8 @@ export const SERVICE = { title: 'Service', style: 'name', cell: ServiceLink };
 export const CONDITION = {
   title: 'State',
   style: 'state',
-  cell: (row) => Badge({ level: severityOf(row), text: row.minor ? 'slightly degraded' : row.condition }),
+  cell: (row) =>
+    Badge({ level: severityOf(row), text: row.minor && row.condition === 'degraded' ? 'slightly degraded' : row.condition }),
 };
 
 /**
