@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -53,15 +54,18 @@ public final class Export {
         instances.forEachOrdered(instance -> {
             String owner = Owner.of(instance).flatMap(Owner::nameInFiles).orElse(NO_OWNER);
             byOwner.computeIfAbsent(owner, unused -> new ArrayList<>()).add(new PackedInstance(instance));
-            InstanceRules.problem(instance.metadata(
-                            Owner.METADATA_KEY, Owner.ofFile(owner).text()))
-                    .ifPresent(problem -> warnings.accept(
-                            instance.key() + ": apply will refuse this instance together with the entry "
-                                    + Owner.METADATA_KEY + ": " + problem + "; correct it in the file"));
+            refusal(instance, Owner.ofFile(owner)).ifPresent(warnings);
             String values = item(instance, warnings).toString();
             hasInvisible |= values.codePoints().anyMatch(each -> Character.getType(each) == Character.FORMAT);
         });
         byOwner.values().forEach(all -> all.sort(ORDER));
+    }
+
+    /** An instance that was registered without a file may have no room for the owner in its metadata. */
+    private static Optional<String> refusal(ServiceInstance instance, Owner owner) {
+        return InstanceRules.problem(instance.metadata(Owner.METADATA_KEY, owner.text()))
+                .map(problem -> instance.key() + ": correct it in the file, or apply will refuse it: " + problem
+                        + (problem.startsWith("metadata") ? "; apply adds the entry " + Owner.METADATA_KEY : ""));
     }
 
     /** Whether an instance belongs into a file: neither its program nor another kind of owner maintains it. */

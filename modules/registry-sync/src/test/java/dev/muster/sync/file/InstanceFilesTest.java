@@ -122,7 +122,10 @@ final class InstanceFilesTest {
     @Test
     void exportEscapesOnlyIfACharacterIsInvisible() {
         assertThat(yaml(DECLARED)).contains("Köln");
-        assertThat(yaml(DECLARED.zone(Character.toString(0x202e)))).contains("u202e");
+        List<String> warnings = new ArrayList<>();
+        Export reordering = new Export(Stream.of(DECLARED.zone(Character.toString(0x202e))), warnings::add);
+        assertThat(String.join("", parts(reordering))).contains("u202e");
+        assertThat(warnings).singleElement().asString().contains("apply will refuse it: zone", "u202e");
     }
 
     @Test
