@@ -71,11 +71,11 @@ final class LossesTest {
     private static void commandsShowTheDeadHost(TestCluster cluster) {
         assertThat(run(cluster, "services ls").out()).hasLineCount(2);
         assertThat(run(cluster, "services ls").err()).startsWith("1099 instances were lost");
-        assertThat(run(cluster, "services get s-1x").err()).contains("did you mean s-1?");
+        assertThat(run(cluster, "services get s-1x").err()).contains("did you mean s-1 or s-10 or s-11?");
         assertThat(run(cluster, "services get s-10").err())
                 .contains("'muster explain s-10'")
                 .doesNotContain("did you mean");
-        assertThat(run(cluster, "services get s-10x").err()).contains("did you mean s-10");
+        assertThat(run(cluster, "services get s-10x").err()).contains("did you mean s-10 or ");
         assertThat(run(cluster, "services ls --health -w simple").out())
                 .hasLineCount(SERVICES - 1)
                 .startsWith("default\ts-3\tdown\t0\t0\t0\t1\t0\t0\t\t\t\t\n")
