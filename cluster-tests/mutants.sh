@@ -16,15 +16,24 @@ if [ "$#" -eq 0 ]; then
         set -- "$@" "$(basename "$patch" .patch)"
     done
 fi
+for name in "$@"; do
+    if [ ! -f "$mutants/$name.patch" ]; then
+        echo "mutants: no planted bug '$name' (expected: the name of a file in $mutants, without .patch)" >&2
+        exit 3
+    fi
+done
 
-# Runs the test, and builds only what its module needs. The output goes to the log with this name.
+# run LOG TESTS: runs the tests, which commas separate, one at a time. Builds only the modules that the tests need, and
+# compiles only changed files. So a patch must not change a signature, or a constant that another file of the product inlines.
 run() {
     log=$work/$1.log
-    (cd "$work/tree" && ./mvnw --projects "$module" --also-make package -Dassembly.skipAssembly -Dcyclonedx.skip \
-        "-Dtest=$test" -Dsurefire.failIfNoSpecifiedTests=false) >"$log" 2>&1
+    modules=$(echo "$2" | tr , '\n' | sed 's|^|*/|; s|#.*|.java|' | xargs git ls-files | sed 's|/src/test/.*||' | sort -u | paste -sd,)
+    (cd "$work/tree" && ./mvnw --threads=1 --projects "$modules" --also-make package -Dassembly.skipAssembly -Dcyclonedx.skip \
+        -Dmaven.compiler.useIncrementalCompilation=false -Dcluster.test.forks=1 \
+        "-Dtest=$2" -Dsurefire.failIfNoSpecifiedTests=false) >"$log" 2>&1
 }
 
-# Applies the patch. The changed files get a new time, so that Maven rebuilds their module and all dependent ones.
+# Applies the patch. The changed files get a new time, so that Maven compiles them.
 change() {
     patch --quiet --strip=1 --directory "$work/tree" --input "$mutants/$name.patch" "$@"
 }
@@ -41,28 +50,30 @@ if [ ! -e "$unpatched" ]; then
     git archive HEAD | tar --extract --directory "$work/tree"
     touch "$unpatched"
 fi
+tests=$(for name in "$@"; do header test; done | sort -u | paste -sd,)
+if ! run unpatched "$tests" || grep -q 'Tests run: .* Skipped: [1-9]' "$log"; then
+    echo "mutants: a test fails or is skipped WITHOUT a bug, see $log"
+    exit 1
+fi
 caught=0
 missed=""
 for name in "$@"; do
     test=$(header test)
-    module=$(git ls-files "*/${test%#*}.java" | sed 's|/src/test/.*||' | paste -sd,)
-    if ! run "$name.unpatched" || ! grep -q 'Tests run: [1-9].* Skipped: 0$' "$log"; then
-        result="$test does not pass WITHOUT the bug"
+    rm "$unpatched"
+    change
+    if run "$name" "$test"; then
+        result="SURVIVED $test"
+    elif ! grep -Eq "^\[ERROR\] .*\b${test#*#}\b.* <<< (FAILURE|ERROR)" "$log"; then
+        result="does not compile, or $test did not run"
+    elif grep -Eq 'java\.lang\.(NoSuchMethod|NoSuchField|AbstractMethod)Error' "$log"; then
+        result="changes a signature that another file uses"
+    elif ! grep -Fq "$(header failure)" "$log"; then
+        result="$test fails for ANOTHER reason (expected: $(header failure))"
     else
-        rm "$unpatched"
-        change
-        if run "$name"; then
-            result="SURVIVED $test"
-        elif ! grep -Eq "^\[ERROR\] .*\b${test#*#}\b.* <<< (FAILURE|ERROR)" "$log"; then
-            result="does not compile, or $test did not run"
-        elif ! grep -Fq "$(header failure)" "$log"; then
-            result="$test fails for ANOTHER reason (expected: $(header failure))"
-        else
-            result=
-        fi
-        change --reverse
-        touch "$unpatched"
+        result=
     fi
+    change --reverse
+    touch "$unpatched"
     if [ -z "$result" ]; then
         caught=$((caught + 1))
         echo "$name: caught by $test"
