@@ -57,6 +57,16 @@ record Document(Path file, String text) {
                 .toList();
     }
 
+    /** Returns the lines of the first table below this heading of the second level, without the delimiter row. */
+    List<String> table(String heading) {
+        return prose().lines()
+                .dropWhile(line -> !line.equals("## " + heading))
+                .dropWhile(line -> !line.startsWith("|"))
+                .takeWhile(line -> line.startsWith("|"))
+                .filter(line -> !line.startsWith("|---"))
+                .toList();
+    }
+
     List<String> links() {
         return groups(LINK, prose());
     }

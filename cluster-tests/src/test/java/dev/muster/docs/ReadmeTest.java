@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the Java example of the README as it is, except for the ports. {@link ArchiveTest} runs its commands. */
+/**
+ * Checks the figures of the README, and runs its Java example as it is, except for the ports. {@link ArchiveTest} runs
+ * its commands.
+ */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class ReadmeTest {
     private final Document readme = Document.of("README.md");
@@ -29,6 +33,19 @@ final class ReadmeTest {
 
             assertThat(printed).contains("found 10.0.0.6:8080").contains("view [");
         }
+    }
+
+    @Test
+    void speedTableRepeatsAtMostSixRowsOfThePerformancePage() {
+        List<String> medians = Document.of("docs/reference/performance.md").table("Fleets").stream()
+                .map(row -> row.replaceAll(" \\([\\d.,]+ to [\\d.,]+\\)", ""))
+                .toList();
+
+        assertThat(readme.table("Speed"))
+                .as("the header and one to six rows")
+                .hasSizeBetween(2, 7)
+                .startsWith(medians.get(0))
+                .isSubsetOf(medians);
     }
 
     /** Replaces the default ports in an example by those of a running cluster. */
