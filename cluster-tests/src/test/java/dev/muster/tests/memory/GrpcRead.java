@@ -18,6 +18,7 @@ import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.LookupRequest;
+import dev.muster.v1.PreviewMaintenanceRequest;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Request;
 import dev.muster.v1.Subscribe;
@@ -105,6 +106,9 @@ record GrpcRead(String method, List<Message> requests, int messages) implements 
                     request.setField(known, value);
                 }
             });
+            if (request instanceof PreviewMaintenanceRequest.Builder preview) {
+                preview.getScopeBuilder().setService(service);
+            }
             return isWrite ? Optional.empty() : Optional.of(new GrpcRead(name, List.of(request.build()), 0));
         }
         return Optional.of(

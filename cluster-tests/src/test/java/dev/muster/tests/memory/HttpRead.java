@@ -50,8 +50,7 @@ record HttpRead(String path, String accept) implements Read {
                         String path = template.replace("{service}", service)
                                 .replace("{id}", id)
                                 .replace("{keyspace}", keyspace);
-                        reads.add(new HttpRead(
-                                path + (get.toString().contains("\"pageSize\"") ? "?pageSize=1000" : ""), JSON));
+                        reads.add(new HttpRead(path + query(path, get, service), JSON));
                         if (get.getAsJsonObject("responses").toString().contains(EVENTS)) {
                             reads.add(new HttpRead(path, EVENTS));
                         }
@@ -70,6 +69,13 @@ record HttpRead(String path, String accept) implements Read {
             reads.add(new HttpRead("/v1/agent/" + path + (path.endsWith("/") ? id : ""), JSON));
         }
         return reads;
+    }
+
+    private static String query(String path, JsonObject operation, String service) {
+        if (path.equals("/v1/maintenance/preview")) {
+            return "?service=" + service;
+        }
+        return operation.toString().contains("\"pageSize\"") ? "?pageSize=1000" : "";
     }
 
     private static List<String> literals(String file, String pattern) throws IOException {
