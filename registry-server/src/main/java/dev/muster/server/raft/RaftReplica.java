@@ -181,8 +181,8 @@ public final class RaftReplica implements Replica {
         this.division = server.getDivision(groupId);
         this.admin = new GroupAdmin(
                 server, division, config.self().node(), leadership, listeners, addresses, electionTimeouts);
-        this.watchdog =
-                new ReplicaWatchdog(division, quorumContact, admin, tasks, failoverTimings, electionTimeouts, fatal);
+        this.watchdog = new ReplicaWatchdog(
+                division, quorumContact, admin::stepDown, tasks, failoverTimings, electionTimeouts, fatal);
         this.members = new MemberReplies(config.self().node(), leadership, quorumContact, admin, electionTimeouts);
         this.pings = new MemberPings(new RaftPortPinger(connector), members::others);
         this.leaderProbe = new LeaderLivenessProbe(

@@ -20,7 +20,7 @@ final class ReplicaWatchdog {
 
     private final RaftServer.Division division;
     private final QuorumContact quorumContact;
-    private final GroupAdmin admin;
+    private final Runnable stepDown;
     private final BackgroundTasks tasks;
     private final FailoverTimings failoverTimings;
     private final ElectionTimeouts timeouts;
@@ -31,14 +31,14 @@ final class ReplicaWatchdog {
     ReplicaWatchdog(
             RaftServer.Division division,
             QuorumContact quorumContact,
-            GroupAdmin admin,
+            Runnable stepDown,
             BackgroundTasks tasks,
             FailoverTimings failoverTimings,
             ElectionTimeouts timeouts,
             Fatal fatal) {
         this.division = division;
         this.quorumContact = quorumContact;
-        this.admin = admin;
+        this.stepDown = stepDown;
         this.tasks = tasks;
         this.failoverTimings = failoverTimings;
         this.timeouts = timeouts;
@@ -51,22 +51,21 @@ final class ReplicaWatchdog {
      */
     boolean checkLeader() {
         DivisionInfo info = division.getInfo();
-        long silence = silenceNanos(info);
+        // The role can change at any time, and the silence of a candidate must not count against the new leader.
+        boolean leads = info.isLeader();
+        long silence = leads ? quorumContact.unconfirmedNanos() : leaderSilenceNanos(info);
         timeouts.check(info.getCurrentTerm(), silence, tasks.idleNanos());
         if (timeouts.areLonger() && !ratisFollowsTimeouts) {
             ratisFollowsTimeouts = true;
             LiveTimeouts.install(division, timeouts);
         }
-        if (info.isLeader()) {
+        if (leads) {
             checkQuorum(silence);
         }
         return silence > timeouts.min().toNanos() / 2 || quorumContact.hasWaitingBarriers() || timeouts.areLonger();
     }
 
-    private long silenceNanos(DivisionInfo info) {
-        if (info.isLeader()) {
-            return quorumContact.unconfirmedNanos();
-        }
+    private long leaderSilenceNanos(DivisionInfo info) {
         return info.getLeaderId() == null ? NO_LEADER : failoverTimings.silenceNanos();
     }
 
@@ -78,7 +77,7 @@ final class ReplicaWatchdog {
         quorumContact.retryRound();
         if (unconfirmedNanos > timeouts.max().toNanos()) {
             LOG.warn("no majority has answered for {}; this node steps down as leader", timeouts.max());
-            admin.stepDown();
+            stepDown.run();
         }
     }
 
