@@ -23,11 +23,16 @@ for name in "$@"; do
     fi
 done
 
+# module_of CLASS#METHOD: prints the folder of the module. Classes of several modules can have the same name.
+module_of() {
+    git grep --files-with-matches --word-regexp "${1#*#}" -- "*/${1%#*}.java" | sed 's|/src/test/.*||'
+}
+
 # run LOG TESTS: runs the tests, which commas separate, one at a time. Builds only the modules that the tests need, and
 # compiles only changed files. So a patch must not change a signature, or a constant that another file of the product inlines.
 run() {
     log=$work/$1.log
-    modules=$(echo "$2" | tr , '\n' | sed 's|^|*/|; s|#.*|.java|' | xargs git ls-files | sed 's|/src/test/.*||' | sort -u | paste -sd,)
+    modules=$(echo "$2" | tr , '\n' | while read -r one; do module_of "$one"; done | sort -u | paste -sd,)
     (cd "$work/tree" && ./mvnw --threads=1 --projects "$modules" --also-make package -Dassembly.skipAssembly -Dcyclonedx.skip \
         -Dmaven.compiler.useIncrementalCompilation=false -Dcluster.test.forks=1 \
         "-Dtest=$2" -Dsurefire.failIfNoSpecifiedTests=false) >"$log" 2>&1
