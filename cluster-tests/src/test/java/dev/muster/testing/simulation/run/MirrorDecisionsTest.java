@@ -178,6 +178,7 @@ final class MirrorDecisionsTest {
         home.disasters.restore();
         worlds.scheduler.runUntil(() -> first("muster/mirror.lease").lease() != restored, ofSeconds(30));
         replaceMetadata(COPIES, "e1", NOTE);
+        assertThat(metadata(COPIES)).isEqualTo(NOTE);
         assertThat(first(COPIES).lease()).isEqualTo(restored);
         mirror.kill();
         home.startMirror();
@@ -568,10 +569,13 @@ final class MirrorDecisionsTest {
         return first(service).toInstance().getMetadataMap();
     }
 
+    /** Also replaces or removes the owner, which a plain update of the metadata keeps. */
     private void replaceMetadata(String service, String id, Map<String, String> metadata) {
         String[] name = service.split("/", -1);
+        InstanceUpdate update = InstanceUpdate.none().metadata(metadata);
         home.write(Change.update(
-                InstanceKey.of(name[0], name[1], id), InstanceUpdate.none().metadata(metadata)));
+                InstanceKey.of(name[0], name[1], id),
+                metadata.containsKey("muster.owner") ? update : update.removeMetadata("muster.owner")));
     }
 
     private static void drain(Place place, String id) {

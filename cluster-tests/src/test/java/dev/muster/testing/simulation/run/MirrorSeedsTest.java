@@ -151,16 +151,19 @@ final class MirrorSeedsTest {
             var unused = worlds.scheduler.schedule(ofSeconds(1), this::eachSecond);
         }
 
-        /** An update replaces all metadata, and so deletes the owner. */
+        /** An update with an expected revision replaces all metadata, and so deletes the owner. */
         private void changeCopy(Place place, String service) {
             String namespace = dice.chance(50) ? "default" : dice.anyOf(place.others()).name;
             List<InstanceRecord> copies = records(place.state(), namespace + "/" + service).stream()
                     .filter(each -> each.lease() != 0)
                     .toList();
             if (!copies.isEmpty()) {
-                var unused = place.operator.writeDirectAsync(Change.update(
-                        InstanceKey.of(namespace, service, dice.anyOf(copies).id()),
-                        InstanceUpdate.none().metadata(Map.of("note", "slow"))));
+                InstanceRecord copy = dice.anyOf(copies);
+                var unused = place.operator.writeDirectAsync(new Change.Update(
+                        InstanceKey.of(namespace, service, copy.id()),
+                        InstanceUpdate.none().metadata(Map.of("note", "slow")),
+                        0,
+                        copy.modifyRevision()));
             }
         }
 
