@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.LockRequest;
 import dev.muster.client.MusterLock;
+import dev.muster.client.NodeRole;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.Exit;
 import dev.muster.testing.QuietMachine;
@@ -112,14 +113,18 @@ final class FailoverTimesTest {
         node.restart();
     }
 
+    /** Requires another role: a node that is only not ready, or does not answer, may still be the leader. */
     private static void assertStepsDownInTime(TestCluster cluster) {
+        TestNode leader = cluster.awaitLeader();
         List<TestNode> followers = cluster.followers();
 
         followers.forEach(TestNode::pause);
 
         await("the isolated leader steps down")
                 .atMost(MAX_STEP_DOWN_TIME)
-                .until(() -> cluster.leader().isEmpty());
+                .until(() -> leader.findStatus()
+                        .filter(status -> status.role() != NodeRole.LEADER)
+                        .isPresent());
         followers.forEach(TestNode::resume);
     }
 }
