@@ -119,7 +119,8 @@
     <cluster.tests.skip>false</cluster.tests.skip>
     <!-- For temporary files of tests. Many tests spend most of their time in fsync: a folder in memory is much faster. -->
     <test.tmpdir>${java.io.tmpdir}</test.tmpdir>
-    <test.jvm.options>-Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=${test.tmpdir}</test.jvm.options>
+    <!-- A JVM with a full heap has to exit: Surefire can otherwise lose its results, and report a success. -->
+    <test.jvm.options>-Xmx768m -XX:+ExitOnOutOfMemoryError -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=${test.tmpdir}</test.jvm.options>
   </properties>
 
   <dependencyManagement>
