@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
  * A checksummed copy of the Ratis file with the members, which has no checksum. A flipped bit in that file may change
@@ -31,18 +33,37 @@ public final class MembersCopy {
         this.file = file;
     }
 
-    /** Replaces the copy durably if the file exists and differs from it. */
+    /**
+     * Replaces the copy durably if the file exists and differs from it.
+     *
+     * @throws IOException also if the file is incomplete. On a full disk, Ratis leaves such a file and only logs the error
+     */
     public synchronized void update(Path members) throws IOException {
         if (!Files.exists(members)) {
             return;
         }
         byte[] content = Files.readAllBytes(members);
+        if (parse(content).isEmpty()) {
+            throw new IOException(members + " is incomplete (expected: the members); check the free space of its disk");
+        }
         if (Arrays.equals(content, read().orElse(null))) {
             return;
         }
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length);
         bytes.put(MAGIC).putInt(Checksums.of(content)).put(content);
         DurableFile.replace(file, bytes.array());
+    }
+
+    /** Parses the content; empty if it is not in the form that Ratis writes. */
+    static Optional<LogEntryProto> parse(byte[] content) {
+        try {
+            return Optional.of(LogEntryProto.parseFrom(content))
+                    .filter(LogEntryProto::hasConfigurationEntry)
+                    .filter(entry -> entry.getConfigurationEntry().getPeersList().stream()
+                            .allMatch(peer -> VoteRecord.isPeer(peer.getId().toStringUtf8())));
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
     }
 
     /** The copied content; empty if there is no copy or it is damaged. */

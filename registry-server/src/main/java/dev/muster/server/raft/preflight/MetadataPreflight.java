@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
  * Checks the two small files in which Ratis stores the votes of this node and the members of its group, before Ratis
@@ -44,9 +43,9 @@ public final class MetadataPreflight {
         if (!Files.exists(file)) {
             return List.of();
         }
-        Optional<LogEntryProto> found = parseMembers(Files.readAllBytes(file));
+        Optional<LogEntryProto> found = MembersCopy.parse(Files.readAllBytes(file));
         byte[] copied = new MembersCopy(folder.membersCopyFile()).read().orElse(new byte[0]);
-        Optional<LogEntryProto> copy = parseMembers(copied);
+        Optional<LogEntryProto> copy = MembersCopy.parse(copied);
         if (copy.isEmpty() && found.isEmpty()) {
             throw refusal(folder, Kind.UNUSABLE, file, "the file with the members is damaged");
         }
@@ -66,18 +65,6 @@ public final class MetadataPreflight {
     private static boolean isNewer(LogEntryProto found, LogEntryProto copy) {
         return found.getIndex() > copy.getIndex()
                 && !found.getConfigurationEntry().equals(copy.getConfigurationEntry());
-    }
-
-    /** Parses the content; empty if it is not in the form that Ratis writes. */
-    private static Optional<LogEntryProto> parseMembers(byte[] content) {
-        try {
-            return Optional.of(LogEntryProto.parseFrom(content))
-                    .filter(LogEntryProto::hasConfigurationEntry)
-                    .filter(entry -> entry.getConfigurationEntry().getPeersList().stream()
-                            .allMatch(peer -> VoteRecord.isPeer(peer.getId().toStringUtf8())));
-        } catch (InvalidProtocolBufferException e) {
-            return Optional.empty();
-        }
     }
 
     private static void checkVotes(DataFolder folder, Path file) throws IOException {
