@@ -229,6 +229,30 @@ final class UnitKeeperTest {
     }
 
     @Test
+    void probesThatFailDuringTheStartDoNotCountAgainstTheReadyUnit() throws Exception {
+        Path runs = Files.writeString(host.manifests().resolve("runs"), "");
+        // Fails twice and passes twice. The fifth run waits, so that the phase shows the result of the fourth.
+        Path probe = Files.writeString(host.manifests().resolve("probe"), """
+                echo >>"$1"
+                case $(wc -l <"$1") in
+                  1 | 2) exit 1 ;;
+                  5) while [ -e "$1" ]; do sleep 0.05; done ;;
+                esac
+                """);
+        host.unit(
+                "orders",
+                SLEEP,
+                "ready: {exec: [/bin/sh, " + probe + ", " + runs + "], every: 100ms, timeout: 30s, failures: 2 of 5}");
+        host.start();
+        try {
+            await().atMost(TestHost.TIMEOUT).until(() -> Files.size(runs) == 5);
+            assertThat(host.phase("orders")).isEqualTo("ready");
+        } finally {
+            Files.delete(runs);
+        }
+    }
+
+    @Test
     void whatAKilledUnitLeftBehindIsEndedBeforeItIsStartedAgain() throws Exception {
         host.unit("orders", "argv: [/bin/bash, -c, 'sleep 1000 & echo child $!; wait']");
         host.start();

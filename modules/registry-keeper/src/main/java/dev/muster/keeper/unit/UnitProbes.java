@@ -23,6 +23,10 @@ final class UnitProbes {
     private final Manifest manifest;
     private final KeeperContext context;
     private final Optional<Probe> startProbe;
+
+    /** Separate from {@link #ready}, because the failures of a starting process must not count once it is ready. */
+    private final PeriodicProbe started;
+
     private final PeriodicProbe ready;
     private final PeriodicProbe alive;
     private final PeriodicProbe replacementReady;
@@ -40,6 +44,7 @@ final class UnitProbes {
         this.manifest = manifest;
         this.context = context;
         this.startProbe = manifest.ready().or(manifest::alive);
+        this.started = new PeriodicProbe(startProbe.orElse(NOT_STOPPED), context.loop());
         this.ready = new PeriodicProbe(startProbe.orElse(NOT_STOPPED), context.loop());
         this.replacementReady = new PeriodicProbe(startProbe.orElse(NOT_STOPPED), context.loop());
         this.alive = new PeriodicProbe(manifest.alive().orElse(NOT_STOPPED), context.loop());
@@ -47,7 +52,8 @@ final class UnitProbes {
 
     /** Prepares the probes for a new process. */
     void reset() {
-        ready.reset(true);
+        started.reset(true);
+        ready.reset(false);
         alive.reset(false);
     }
 
@@ -60,7 +66,7 @@ final class UnitProbes {
     void probe(Phase phase, ProcessId process, Map<String, Integer> ports, Instant now, Listener listener) {
         switch (phase) {
             case STARTING ->
-                ready.probeIfDue(now, () -> run(startProbe, process, ports), result -> {
+                started.probeIfDue(now, () -> run(startProbe, process, ports), result -> {
                     if (result.success()) {
                         listener.ready(true);
                     }
