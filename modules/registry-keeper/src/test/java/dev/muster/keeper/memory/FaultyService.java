@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Phaser;
 
 /**
  * A small HTTP service that fails on request, in each way that a keeper has to detect. Depends only on the JDK.
@@ -21,6 +22,7 @@ import java.util.concurrent.Executors;
  * GET /ping                      responds with 200
  * GET /oom, /soe, /metaspace,    causes the error of that name. With caught=true, the service catches the error and
  *     /direct, /threads, /array  responds with 200. Otherwise the error ends the thread
+ * GET /oom-forever               starts four threads that run out of heap repeatedly. That may end the HTTP server
  * GET /exit?code=N               ends the process
  * GET /hang                      never responds
  * </pre>
@@ -64,6 +66,7 @@ public final class FaultyService {
         switch (path) {
             case "/ping" -> {}
             case "/oom" -> fillHeap();
+            case "/oom-forever" -> fillHeapForever(4);
             case "/soe" -> overflowStack(0);
             case "/metaspace" -> loadClasses();
             case "/direct" -> fillDirectMemory();
@@ -82,6 +85,26 @@ public final class FaultyService {
             }
         } finally {
             RETAINED.clear();
+        }
+    }
+
+    private static void fillHeapForever(int threads) {
+        Phaser allStarted = new Phaser(threads);
+        Runnable fill = () -> {
+            allStarted.arriveAndAwaitAdvance();
+            while (true) {
+                try {
+                    List<byte[]> retained = new ArrayList<>();
+                    while (retained.size() < Integer.MAX_VALUE) {
+                        retained.add(new byte[1 << 18]);
+                    }
+                } catch (OutOfMemoryError e) {
+                    // Hides the error, and begins again.
+                }
+            }
+        };
+        for (int i = 0; i < threads; i++) {
+            new Thread(fill).start();
         }
     }
 

@@ -15,7 +15,6 @@ import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.net.http.HttpResponse;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -266,16 +264,8 @@ final class MemoryWatchTest {
             try (ChildJvm child = ChildJvm.start(jdk, folder, options);
                     MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
                 awaitState(watch, MemoryWatch.State.WATCHING);
-                List<CompletableFuture<HttpResponse<String>>> requests = new ArrayList<>();
-                await().atMost(TIMEOUT.multipliedBy(5))
-                        .pollInterval(Duration.ofMillis(10))
-                        .until(() -> {
-                            requests.removeIf(CompletableFuture::isDone);
-                            while (requests.size() < 4) {
-                                requests.add(child.get("/oom?caught=true"));
-                            }
-                            return errors.size() >= reports;
-                        });
+                var unused = child.get("/oom-forever");
+                await().atMost(TIMEOUT.multipliedBy(5)).until(() -> errors.size() >= reports);
                 List<Long> millis = errors.stream()
                         .map(error -> Duration.between(error.thrownAt(), error.seenAt())
                                 .toMillis())
