@@ -4,7 +4,7 @@
 #   cluster-tests/figures.sh cluster-tests/target/chaos/*/summary.txt
 set -eu
 
-cat -- "$@" | grep '^chaos seed=' | awk '
+cat -- "$@" | grep -a '^chaos seed=' | awk '
     {
         runs[$3]++
         passed += $NF == "PASS"

@@ -19,12 +19,12 @@ while ((SECONDS < seconds)); do
   left=$((seconds - SECONDS))
   if ! ./mvnw -Dtest.tags=soak --projects cluster-tests --also-make verify -Dsurefire.failIfNoSpecifiedTests=false \
     -Dchaos.seed=$((RANDOM << 15 | RANDOM)) -Dchaos.seconds=$((left < round_seconds ? left : round_seconds)) >"$log" 2>&1; then
-    grep '^chaos seed=' "$log" || tail -n 30 "$log"
+    grep -a '^chaos seed=' "$log" || tail -n 30 "$log"
     echo "soak: FAILED in round $((rounds + 1)) after $SECONDS s; see $log and cluster-tests/target/chaos" >&2
     exit 1
   fi
   rounds=$((rounds + 1))
-  grep '^chaos seed=' "$log" | tee -a "$lines"
+  grep -a '^chaos seed=' "$log" | tee -a "$lines"
 done
 cluster-tests/figures.sh "$lines"
 echo "soak: $rounds rounds passed in $SECONDS s"

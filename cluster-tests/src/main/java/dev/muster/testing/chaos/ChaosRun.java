@@ -209,7 +209,7 @@ public final class ChaosRun {
                 + " judged="
                 + (history.count(Outcome.CONFLICT) + history.count(Outcome.ABSENT)) + " refused="
                 + history.count(Outcome.REFUSED) + " unknown=" + history.count(Outcome.UNKNOWN) + " lists="
-                + history.observedLists().size() + " leases=" + history.leases().size() + " locks="
+                + history.observedLists().size() + " leases=" + history.leases().size() + " grants="
                 + history.locks().size() + " " + broken
                 + (checked && violations.isEmpty() ? " PASS" : " FAIL");
     }
