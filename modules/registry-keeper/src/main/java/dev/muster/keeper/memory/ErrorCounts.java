@@ -40,6 +40,15 @@ public record ErrorCounts(long heap, long metaspace, long classSpace, long stack
         return new ErrorCounts(heap, metaspace, classSpace, stack);
     }
 
+    /** The increase of each counter since an earlier reading. */
+    ErrorCounts since(ErrorCounts earlier) {
+        return new ErrorCounts(
+                heap - earlier.heap,
+                metaspace - earlier.metaspace,
+                classSpace - earlier.classSpace,
+                stack - earlier.stack);
+    }
+
     /** The counter that includes errors of this kind. The JVM does not count DIRECT. */
     long count(MemoryErrorKind kind) {
         return switch (kind) {

@@ -47,9 +47,10 @@ final class MemoryErrorTracker {
     /** Returns the new errors. The counters must have been read after the ring buffer. */
     List<Finding> update(ExceptionRing ring, ErrorCounts counts) {
         List<Entry> entries = ring.memoryErrorsSince(lastRing);
+        ErrorCounts increase = correctMetaspace(counts.since(reported), entries);
         List<Finding> findings = new ArrayList<>();
         for (MemoryErrorKind counter : COUNTED) {
-            long count = counts.count(counter) - reported.count(counter);
+            long count = increase.count(counter);
             if (count > 0) {
                 findings.addAll(findings(counter, count, entries));
             }
@@ -64,10 +65,32 @@ final class MemoryErrorTracker {
         return reported;
     }
 
-    private static List<Finding> findings(MemoryErrorKind counter, long count, List<Entry> entries) {
-        List<Entry> details = entries.stream()
+    /**
+     * JDK 17 counts its first errors of the metaspace and of the class space as errors of the heap. The ring buffer then
+     * has more entries for the metaspace, and fewer for the heap, than the counters.
+     */
+    private static ErrorCounts correctMetaspace(ErrorCounts increase, List<Entry> entries) {
+        long uncounted =
+                details(MemoryErrorKind.METASPACE, entries).size() - increase.metaspace() - increase.classSpace();
+        long unexplained =
+                increase.heap() - details(MemoryErrorKind.HEAP, entries).size();
+        long moved = Math.max(0, Math.min(uncounted, unexplained));
+        long toClassSpace = increase.classSpace() > 0 ? moved : 0;
+        return new ErrorCounts(
+                increase.heap() - moved,
+                increase.metaspace() + moved - toClassSpace,
+                increase.classSpace() + toClassSpace,
+                increase.stack());
+    }
+
+    private static List<Entry> details(MemoryErrorKind counter, List<Entry> entries) {
+        return entries.stream()
                 .filter(entry -> isCountedBy(counter, entry.kind()))
                 .toList();
+    }
+
+    private static List<Finding> findings(MemoryErrorKind counter, long count, List<Entry> entries) {
+        List<Entry> details = details(counter, entries);
         Map<MemoryErrorKind, Finding> byKind = new LinkedHashMap<>();
         long undetailed = Math.max(0, count - details.size());
         if (undetailed > 0) {

@@ -132,6 +132,31 @@ final class MemoryErrorTrackerTest {
                 .containsExactly(CLASS_SPACE);
     }
 
+    @Test
+    void metaspaceErrorThatIsCountedForTheHeapKeepsItsKind() {
+        assertThat(tracker.update(ring(METASPACE_25), new ErrorCounts(1, 0, 0, 0)))
+                .extracting(Finding::kind, Finding::count)
+                .containsExactly(tuple(METASPACE, 1L));
+        assertThat(tracker.update(ring(METASPACE_25, HEAP_17), new ErrorCounts(2, 0, 0, 0)))
+                .extracting(Finding::kind, Finding::count)
+                .containsExactly(tuple(HEAP, 1L));
+    }
+
+    @Test
+    void errorThatIsCountedForTheHeapJoinsFurtherErrorsOfTheClassSpace() {
+        assertThat(tracker.update(ring(METASPACE_25, METASPACE_25.replace("1.6", "1.7")), new ErrorCounts(1, 0, 1, 0)))
+                .extracting(Finding::kind, Finding::count)
+                .containsExactly(tuple(CLASS_SPACE, 2L));
+    }
+
+    @Test
+    void metaspaceErrorOfAnEarlierWatchDoesNotHideAHeapError() {
+        MemoryErrorTracker resumed = new MemoryErrorTracker(new ErrorCounts(0, 1, 0, 0));
+        assertThat(resumed.update(ring(METASPACE_25, HEAP_17), new ErrorCounts(1, 1, 0, 0)))
+                .extracting(Finding::kind)
+                .containsExactly(HEAP);
+    }
+
     private static ExceptionRing ring(String... entries) {
         return ExceptionRing.parse(
                 "Internal exceptions (" + entries.length + " events):\n" + String.join("", entries) + "\n");

@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +94,20 @@ final class MemoryWatchTest {
                 errors.clear();
             }
             assertThat(watch.reported()).isEqualTo(new ErrorCounts(1, 0, 0, 1));
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("jdks")
+    void fullMetaspaceIsRecognizedAsTheFirstErrorOfAJvm(Path jdk) {
+        try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED);
+                MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
+            // Loads the classes for a response while there is room for them.
+            child.get("/ping").join();
+            awaitState(watch, MemoryWatch.State.WATCHING);
+            child.get("/metaspace?caught=true").join();
+            awaitOne(METASPACE);
         }
     }
 
@@ -231,7 +246,7 @@ final class MemoryWatchTest {
                 MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
             awaitState(watch, MemoryWatch.State.WATCHING);
             Map<String, MemoryErrorKind> requests =
-                    Map.of("oom", HEAP, "soe", STACK, "metaspace", METASPACE, "direct", DIRECT);
+                    new TreeMap<>(Map.of("oom", HEAP, "soe", STACK, "metaspace", METASPACE, "direct", DIRECT));
             for (var request : requests.entrySet()) {
                 for (String caught : List.of("?caught=true", "")) {
                     if (request.getValue() == DIRECT && !caught.isEmpty()) {
