@@ -245,10 +245,17 @@ final class SiteFaultsTest {
         home.awaitIds("east/pay", "p1", "p2", "p3");
         assertThat(home.ids("east/orders")).containsExactly("e1");
 
+        // A mirror reports one problem for each site, so this problem has to end before the next one.
+        east.add("orders", "e2");
+        east.succeed("access", "set-role", "mirror-home", "read:default/*");
+        home.awaitIds("east/orders", "e1", "e2");
+        await().untilAsserted(() -> assertThat(second.output()).contains("site east: the problem has ended"));
+
         home.succeed("access", "set-role", "blind", "register", "read:muster/*", "read:locks/*");
         home.succeed("access", "grant", "keeper", "blind");
+        // The log has only one warning a minute for each site.
         await().untilAsserted(() ->
-                assertThat(second.output()).containsPattern("the local registry (does not send|refuses) "));
+                assertThat(home.run("status")).containsPattern("the local registry (does not send|refuses) "));
         home.succeed("access", "set-role", "blind", "register", "read:locks/*");
         assertThat(second.awaitExit(ofMinutes(1)).code()).as(second::output).isEqualTo(4);
     }
