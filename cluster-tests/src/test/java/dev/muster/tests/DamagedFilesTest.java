@@ -90,6 +90,7 @@ final class DamagedFilesTest {
         MARK("durable-mark"),
         IDENTITY("identity"),
         LOCK("in_use\\.lock"),
+        OPERATOR_TOKEN("operator-token"),
         PROBE("probe");
 
         private final String name;
@@ -244,10 +245,14 @@ final class DamagedFilesTest {
     }
 
     private static Path randomFile(Kind kind, TestNode node, Random random) {
-        List<Path> files = DataFiles.of(node).stream()
-                .filter(file -> Kind.of(file) == kind)
-                .toList();
+        List<Path> files = filesOf(kind, node);
         return files.get(random.nextInt(files.size()));
+    }
+
+    private static List<Path> filesOf(Kind kind, TestNode node) {
+        return DataFiles.of(node).stream()
+                .filter(file -> String.valueOf(file.getFileName()).matches(kind.name))
+                .toList();
     }
 
     private static List<RegistryEvent> events(MusterClient client) {
@@ -260,7 +265,7 @@ final class DamagedFilesTest {
      */
     private static TestNode killFollowerWithAllTypesOfFiles(TestCluster cluster) {
         TestNode node = cluster.followers().get(0);
-        Workload writers = cluster.startWriters(4).awaitMore(1_500);
+        cluster.startWriters(4).awaitMore(1_500).stop();
         makeEvents(cluster.client());
         node.kill();
         node.wipe();
@@ -269,9 +274,13 @@ final class DamagedFilesTest {
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> bytesOfEvents(node) > bytesOfEvents(cluster.awaitLeader()) * 9 / 10);
-        writers.awaitMore(900);
-        node.stop();
-        node.restart();
+        // Writers run only when needed, because a second snapshot of its own would delete the installed one.
+        Workload writers = cluster.startWriters(1);
+        await("the node has taken a snapshot")
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> filesOf(Kind.SNAPSHOT, node).size() > 1);
+        writers.stop();
         await("the node votes").atMost(TIMEOUT).ignoreExceptions().until(() -> {
             TestNode other = cluster.followers().stream()
                     .filter(follower -> follower != node)
@@ -280,7 +289,7 @@ final class DamagedFilesTest {
             cluster.admin().transferLeadership(other.name());
             return !Vote.in(DataFiles.voteFile(node)).votedFor().isEmpty();
         });
-        writers.awaitMore(50);
+        writers = cluster.startWriters(4).awaitMore(50);
         node.kill();
         writers.stop();
         assertThat(DataFiles.of(node).stream().map(Kind::of).collect(Collectors.toSet()))
