@@ -40,6 +40,7 @@
     <module>common/registry-config</module>
     <module>common/registry-files</module>
     <module>common/registry-host</module>
+    <module>common/registry-memory</module>
     <module>common/registry-tls</module>
     <module>common/test-support</module>
 
@@ -198,6 +199,11 @@
       <dependency>
         <groupId>dev.muster</groupId>
         <artifactId>registry-bridges</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.muster</groupId>
+        <artifactId>registry-memory</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

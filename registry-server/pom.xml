@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>dev.muster</groupId>
+      <artifactId>registry-memory</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.muster</groupId>
       <artifactId>registry-proto</artifactId>
     </dependency>
     <dependency>

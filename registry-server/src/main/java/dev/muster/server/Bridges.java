@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server;
 
-import dev.muster.answer.BoundedCache;
-import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.Changes;
 import dev.muster.bridge.Faults;
 import dev.muster.bridge.HttpBridge;
@@ -14,6 +12,8 @@ import dev.muster.bridge.eureka.EurekaBridge;
 import dev.muster.bridge.xds.DiscoveryService;
 import dev.muster.config.HostPort;
 import dev.muster.core.RegistryState;
+import dev.muster.memory.BoundedCache;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;

@@ -6,7 +6,7 @@ import dev.muster.core.Limits;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Settings;
 import dev.muster.server.config.ServerConfig;
-import dev.muster.server.replica.HeapShares;
+import dev.muster.server.memory.HeapShares;
 
 /** Creates the first content of a new cluster from the configuration of a founder. Stateless. */
 final class GenesisSettings {

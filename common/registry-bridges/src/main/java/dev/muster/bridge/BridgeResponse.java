@@ -2,7 +2,7 @@
 package dev.muster.bridge;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.Body;
+import dev.muster.response.Body;
 import java.util.Map;
 
 /**

@@ -2,8 +2,8 @@
 package dev.muster.server.backup;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.MemoryBudget;
 import dev.muster.core.snapshot.SnapshotCodec;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.replica.AppliedEntry;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Replica;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.backup;
 
-import dev.muster.answer.MemoryBudget;
+import dev.muster.memory.MemoryBudget;
 import java.io.IOException;
 
 /** Sends messages at the speed of the client that receives them. Confined to one thread. */

@@ -2,14 +2,14 @@
 package dev.muster.server.explain;
 
 import com.google.common.collect.Lists;
-import dev.muster.answer.Elements;
-import dev.muster.answer.ListMessage;
-import dev.muster.answer.Payload;
 import dev.muster.bridge.RunningCheckers;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.ServiceName;
+import dev.muster.response.Elements;
+import dev.muster.response.ListMessage;
+import dev.muster.response.Payload;
 import dev.muster.server.history.EventHistory;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventFilter;

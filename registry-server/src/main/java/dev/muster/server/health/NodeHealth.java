@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.health;
 
+import dev.muster.server.memory.Memory;
 import dev.muster.server.replica.Replica;
 import java.util.List;
 import java.util.Optional;

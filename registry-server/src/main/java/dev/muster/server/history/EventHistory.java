@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.history;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.core.RegistryState;
 import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.FetchEventsRequest;
 import dev.muster.internal.v1.FetchEventsResponse;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.history;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.core.RegistryState;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.replica.Replica;
 import dev.muster.v1.Moment;
 import java.lang.ref.SoftReference;

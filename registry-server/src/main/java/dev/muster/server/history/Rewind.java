@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.history;
 
-import dev.muster.answer.EarlierStates;
-import dev.muster.answer.MemoryBudget;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.StateRewind;
+import dev.muster.memory.EarlierStates;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;

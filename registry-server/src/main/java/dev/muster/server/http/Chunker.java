@@ -2,7 +2,7 @@
 package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.Body;
+import dev.muster.response.Body;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;

@@ -2,8 +2,8 @@
 package dev.muster.server.http;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.muster.answer.Body;
-import dev.muster.answer.Payload;
+import dev.muster.response.Body;
+import dev.muster.response.Payload;
 import dev.muster.v1.EventsGrpc;
 import dev.muster.v1.TailEventsRequest;
 import dev.muster.v1.TailEventsResponse;

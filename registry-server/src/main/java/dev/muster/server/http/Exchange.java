@@ -2,8 +2,8 @@
 package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.Body;
 import dev.muster.core.Rejection;
+import dev.muster.response.Body;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.v1.Reason;

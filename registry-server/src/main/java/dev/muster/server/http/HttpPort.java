@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.IoThreads;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.rpc.BoundedServerChannel;
 import dev.muster.server.rpc.FileDescriptors;
 import dev.muster.server.tls.NodeTls;

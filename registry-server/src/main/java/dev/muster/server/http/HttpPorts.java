@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.HttpBridge;
 import dev.muster.config.HostPort;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;

@@ -2,8 +2,8 @@
 package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.ListMessage;
-import dev.muster.answer.Payload;
+import dev.muster.response.ListMessage;
+import dev.muster.response.Payload;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;
 import dev.muster.v1.Header;

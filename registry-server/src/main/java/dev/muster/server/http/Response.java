@@ -2,8 +2,8 @@
 package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.Body;
-import dev.muster.answer.ListMessage;
+import dev.muster.response.Body;
+import dev.muster.response.ListMessage;
 import dev.muster.server.http.json.MessageWriter;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;

@@ -3,10 +3,10 @@ package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.muster.answer.Body;
-import dev.muster.answer.ListMessage;
-import dev.muster.answer.Payload;
 import dev.muster.core.Rejection;
+import dev.muster.response.Body;
+import dev.muster.response.ListMessage;
+import dev.muster.response.Payload;
 import dev.muster.server.http.json.MessageWriter;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;

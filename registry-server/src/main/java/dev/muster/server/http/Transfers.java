@@ -2,10 +2,10 @@
 package dev.muster.server.http;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.Body;
-import dev.muster.answer.EarlierStates;
-import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.Renderer;
+import dev.muster.memory.EarlierStates;
+import dev.muster.memory.MemoryBudget;
+import dev.muster.response.Body;
 import dev.muster.server.replica.ReplicaException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;

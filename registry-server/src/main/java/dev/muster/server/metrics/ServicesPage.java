@@ -3,8 +3,8 @@ package dev.muster.server.metrics;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import dev.muster.answer.Body;
 import dev.muster.core.name.ServiceName;
+import dev.muster.response.Body;
 import dev.muster.server.fleet.Census;
 import dev.muster.server.fleet.InstanceState;
 import java.util.List;

@@ -8,6 +8,8 @@ import dev.muster.core.apply.CommandResult;
 import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
+import dev.muster.server.memory.HeapShortage;
+import dev.muster.server.memory.LeaderQuota;
 import dev.muster.server.metrics.RaftMetrics;
 import dev.muster.server.raft.preflight.MembersCopy;
 import dev.muster.server.raft.preflight.MetadataPreflight;

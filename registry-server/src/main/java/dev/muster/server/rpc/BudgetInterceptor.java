@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
-import dev.muster.answer.MemoryBudget;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.replica.Statuses;
 import dev.muster.v1.LocksGrpc;
 import dev.muster.v1.SessionsGrpc;

@@ -3,8 +3,8 @@ package dev.muster.server.rpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.muster.answer.MemoryBudget;
-import dev.muster.answer.Payload;
+import dev.muster.memory.MemoryBudget;
+import dev.muster.response.Payload;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.service.ParsedSize;
 import dev.muster.status.ErrorStatus;

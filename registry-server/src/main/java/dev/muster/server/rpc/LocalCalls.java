@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
-import dev.muster.answer.ListMessage;
-import dev.muster.answer.Payload;
+import dev.muster.response.ListMessage;
+import dev.muster.response.Payload;
 import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.server.rpc.service.PayloadMarshaller;
 import io.grpc.CallOptions;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
-import dev.muster.answer.EarlierStates;
 import dev.muster.core.event.EventRecord;
+import dev.muster.memory.EarlierStates;
 import dev.muster.server.replica.ReplicaListener;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.xds.DiscoveryService;
 import dev.muster.config.system.SystemNames;
 import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.watch;
 
-import dev.muster.answer.MemoryBudget;
-import dev.muster.answer.Payload;
 import dev.muster.core.RegistryState;
 import dev.muster.core.name.ServiceName;
+import dev.muster.memory.MemoryBudget;
+import dev.muster.response.Payload;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaListener;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.watch;
 
-import dev.muster.answer.Payload;
 import dev.muster.core.name.ServiceName;
+import dev.muster.response.Payload;
 import dev.muster.v1.Error;
 import java.util.Optional;
 

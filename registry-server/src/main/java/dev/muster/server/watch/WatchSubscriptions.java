@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.watch;
 
-import dev.muster.answer.MemoryBudget;
-import dev.muster.answer.Payload;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.validation.Validation;
+import dev.muster.memory.MemoryBudget;
+import dev.muster.response.Payload;
 import dev.muster.server.task.EventLoop;
 import dev.muster.v1.Error;
 import dev.muster.v1.Header;

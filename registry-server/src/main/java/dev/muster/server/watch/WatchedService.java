@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.watch;
 
-import dev.muster.answer.Elements;
-import dev.muster.answer.ListMessage;
-import dev.muster.answer.Payload;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
+import dev.muster.response.Elements;
+import dev.muster.response.ListMessage;
+import dev.muster.response.Payload;
 import dev.muster.v1.Header;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,10 +2,10 @@
 package dev.muster.server.watch;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.ListMessage;
-import dev.muster.answer.Payload;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.response.ListMessage;
+import dev.muster.response.Payload;
 import dev.muster.v1.Header;
 import dev.muster.v1.WatchDelta;
 import dev.muster.v1.WatchResponse;

@@ -4,7 +4,6 @@ package dev.muster.server.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.Registrations;
@@ -13,6 +12,7 @@ import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ExpireLeases;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.TermStarted;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.replica.FollowerReplica;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.Replicas;

@@ -3,12 +3,12 @@ package dev.muster.server.http;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.Changes;
 import dev.muster.bridge.consul.ConsulBridge;
 import dev.muster.bridge.consul.agent.AgentBridge;
 import dev.muster.bridge.eureka.EurekaBridge;
 import dev.muster.core.RegistryState;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.metrics.MetricsPage.Page;
 import dev.muster.server.replica.CatchUp;
 import dev.muster.server.replica.Replica;

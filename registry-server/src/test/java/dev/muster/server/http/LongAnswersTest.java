@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.hash.Hashing;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.muster.answer.MemoryBudget;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.replica.Replicas;
 import dev.muster.server.rpc.TestNode;
 import java.io.BufferedReader;

@@ -13,6 +13,7 @@ import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.OpenSession;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
+import dev.muster.server.memory.LeaderQuota;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.InstanceKey;
 import dev.muster.v1.Result;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.answer.MemoryBudget;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.Hang;
 import dev.muster.v1.Instance;
 import dev.muster.v1.LookupRequest;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.core.Limits;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.Hang;
 import dev.muster.server.peer.ChannelPool;
 import dev.muster.v1.BatchRequest;

@@ -4,8 +4,8 @@ package dev.muster.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.IoThreads;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.Hang;
 import dev.muster.server.replica.MajorityContact;
 import dev.muster.server.replica.PartitionStreamCloser;

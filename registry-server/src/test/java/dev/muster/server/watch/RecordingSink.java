@@ -3,7 +3,7 @@ package dev.muster.server.watch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.muster.answer.Payload;
+import dev.muster.response.Payload;
 import dev.muster.v1.Error;
 import dev.muster.v1.Instance;
 import dev.muster.v1.WatchDelta;

@@ -4,11 +4,11 @@ package dev.muster.server.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.MemoryBudget;
 import dev.muster.core.Limits;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Replicas;

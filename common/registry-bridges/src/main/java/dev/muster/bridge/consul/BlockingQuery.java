@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.consul;
 
-import dev.muster.answer.Body;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeResponse;
 import dev.muster.bridge.Changes;
 import dev.muster.bridge.Contact;
 import dev.muster.bridge.Renderer;
 import dev.muster.bridge.View;
+import dev.muster.response.Body;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -3,8 +3,6 @@ package dev.muster.bridge.consul;
 
 import com.google.gson.JsonElement;
 import com.google.protobuf.ByteString;
-import dev.muster.answer.Body;
-import dev.muster.answer.BoundedCache;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.bridge.BridgeResponse;
@@ -13,6 +11,8 @@ import dev.muster.bridge.Contact;
 import dev.muster.bridge.HttpBridge;
 import dev.muster.bridge.Renderer;
 import dev.muster.core.Rejection;
+import dev.muster.memory.BoundedCache;
+import dev.muster.response.Body;
 import dev.muster.v1.Reason;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@
 package dev.muster.bridge.consul;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.Body;
-import dev.muster.answer.BoundedCache;
+import dev.muster.memory.BoundedCache;
+import dev.muster.response.Body;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.dns;
 
-import dev.muster.answer.BoundedCache;
 import dev.muster.bridge.View;
 import dev.muster.bridge.dns.ServiceRecords.Selection;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
+import dev.muster.memory.BoundedCache;
 import java.util.List;
 
 /** Answers with the records of services, for all zones. Creates them again only when a service has changed. Confined to one thread. */

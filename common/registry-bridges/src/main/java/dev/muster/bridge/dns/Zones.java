@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.dns;
 
-import dev.muster.answer.BoundedCache;
+import dev.muster.memory.BoundedCache;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,8 +3,6 @@ package dev.muster.bridge.eureka;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
-import dev.muster.answer.Body;
-import dev.muster.answer.BoundedCache;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.bridge.BridgeResponse;
@@ -16,6 +14,8 @@ import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.memory.BoundedCache;
+import dev.muster.response.Body;
 import dev.muster.v1.Reason;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

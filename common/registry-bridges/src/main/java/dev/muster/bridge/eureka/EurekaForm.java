@@ -5,11 +5,11 @@ import com.google.common.collect.Lists;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import dev.muster.answer.Texts;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.response.Texts;
 import dev.muster.v1.Instance;
 
 /** The two forms in which clients of Eureka exchange instances. */

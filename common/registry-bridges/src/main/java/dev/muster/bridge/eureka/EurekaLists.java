@@ -3,15 +3,15 @@ package dev.muster.bridge.eureka;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.muster.answer.Body;
-import dev.muster.answer.BoundedCache;
-import dev.muster.answer.Texts;
 import dev.muster.bridge.BridgeResponse;
 import dev.muster.bridge.Renderer;
 import dev.muster.bridge.View;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.memory.BoundedCache;
+import dev.muster.response.Body;
+import dev.muster.response.Texts;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

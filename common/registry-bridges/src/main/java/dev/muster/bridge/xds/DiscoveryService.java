@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.bridge.xds;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.Faults;
 import dev.muster.bridge.Renderer;
@@ -10,6 +9,7 @@ import dev.muster.bridge.xds.v3.DiscoveryRequest;
 import dev.muster.bridge.xds.v3.DiscoveryResponse;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.status.ErrorStatus;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.answer.BoundedCache;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeResponse;
 import dev.muster.bridge.Changes;
@@ -13,6 +12,7 @@ import dev.muster.bridge.Contact;
 import dev.muster.bridge.Renderer;
 import dev.muster.bridge.States;
 import dev.muster.core.RegistryState;
+import dev.muster.memory.BoundedCache;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

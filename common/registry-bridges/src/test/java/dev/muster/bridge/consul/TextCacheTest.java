@@ -3,8 +3,8 @@ package dev.muster.bridge.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.answer.Body;
-import dev.muster.answer.BoundedCache;
+import dev.muster.memory.BoundedCache;
+import dev.muster.response.Body;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -6,13 +6,13 @@ import static dev.muster.bridge.States.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.answer.BoundedCache;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.Contact;
 import dev.muster.bridge.States;
 import dev.muster.bridge.dns.DnsClient.Answer;
 import dev.muster.core.RegistryState;
 import dev.muster.core.access.AccessControl;
+import dev.muster.memory.BoundedCache;
 import dev.muster.support.Seeds;
 import dev.muster.v1.AccessRole;
 import dev.muster.v1.AccessRule;

@@ -3,12 +3,12 @@ package dev.muster.bridge.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.answer.BoundedCache;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.bridge.Contact;
 import dev.muster.bridge.States;
 import dev.muster.core.RegistryState;
+import dev.muster.memory.BoundedCache;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

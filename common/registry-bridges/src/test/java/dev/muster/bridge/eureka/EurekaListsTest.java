@@ -3,9 +3,9 @@ package dev.muster.bridge.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.answer.BoundedCache;
 import dev.muster.bridge.States;
 import dev.muster.bridge.View;
+import dev.muster.memory.BoundedCache;
 import dev.muster.v1.Instance;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

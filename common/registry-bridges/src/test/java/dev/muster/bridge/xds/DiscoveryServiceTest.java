@@ -4,7 +4,6 @@ package dev.muster.bridge.xds;
 import static dev.muster.bridge.States.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.bridge.BridgeCaller;
 import dev.muster.bridge.Contact;
 import dev.muster.bridge.States;
@@ -16,6 +15,7 @@ import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.name.ServiceName;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;

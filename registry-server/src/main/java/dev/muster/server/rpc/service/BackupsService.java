@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.answer.MemoryBudget;
 import dev.muster.core.Rejection;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.validation.Validation;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.backup.ChunkedOutput;
 import dev.muster.server.backup.EntryTail;
 import dev.muster.server.backup.FollowStream;

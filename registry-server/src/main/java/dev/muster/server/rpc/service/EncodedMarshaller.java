@@ -2,7 +2,7 @@
 package dev.muster.server.rpc.service;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.Payload;
+import dev.muster.response.Payload;
 import io.grpc.MethodDescriptor;
 import java.io.InputStream;
 

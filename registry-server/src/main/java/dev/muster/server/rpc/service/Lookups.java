@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.answer.Elements;
-import dev.muster.answer.ListMessage;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.name.ServiceName;
+import dev.muster.response.Elements;
+import dev.muster.response.ListMessage;
 import dev.muster.v1.Header;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.LookupResponse;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.answer.EarlierStates;
-import dev.muster.answer.MemoryBudget;
+import dev.muster.memory.EarlierStates;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.backup.PacedOutput;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;

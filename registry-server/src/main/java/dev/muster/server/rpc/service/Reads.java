@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.answer.ListMessage;
-import dev.muster.answer.MemoryBudget;
-import dev.muster.answer.Payload;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.apply.AccessGate;
 import dev.muster.core.validation.Validation;
+import dev.muster.memory.MemoryBudget;
+import dev.muster.response.ListMessage;
+import dev.muster.response.Payload;
 import dev.muster.server.explain.Explainer;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.replica.Freshness;

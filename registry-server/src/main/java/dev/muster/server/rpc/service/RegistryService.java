@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.answer.Payload;
+import dev.muster.response.Payload;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.BatchResponse;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.answer.Payload;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.access.AccessControl;
 import dev.muster.core.apply.AccessGate;
 import dev.muster.core.name.ServiceName;
 import dev.muster.core.validation.Validation;
+import dev.muster.response.Payload;
 import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;

@@ -2,8 +2,8 @@
 package dev.muster.server.rpc.session;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.MemoryBudget;
 import dev.muster.encoded.v1.EncodedClientFrame;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.rpc.service.ParsedSize;
 import dev.muster.v1.ClientFrame;

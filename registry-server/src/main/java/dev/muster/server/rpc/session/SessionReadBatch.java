@@ -2,10 +2,10 @@
 package dev.muster.server.rpc.session;
 
 import com.google.protobuf.ByteString;
-import dev.muster.answer.MemoryBudget;
-import dev.muster.answer.Payload;
 import dev.muster.core.Rejection;
 import dev.muster.encoded.v1.EncodedServerFrame;
+import dev.muster.memory.MemoryBudget;
+import dev.muster.response.Payload;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;
 import dev.muster.server.rpc.access.Caller;

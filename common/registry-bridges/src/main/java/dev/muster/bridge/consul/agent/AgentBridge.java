@@ -3,7 +3,6 @@ package dev.muster.bridge.consul.agent;
 
 import com.google.common.net.InetAddresses;
 import com.google.protobuf.ByteString;
-import dev.muster.answer.Body;
 import dev.muster.bridge.BridgeRequest;
 import dev.muster.bridge.BridgeResponse;
 import dev.muster.bridge.HttpBridge;
@@ -12,6 +11,7 @@ import dev.muster.bridge.consul.ConsulBridge;
 import dev.muster.config.HostPort;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
+import dev.muster.response.Body;
 import dev.muster.v1.Reason;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.health;
+package dev.muster.server.memory;
 
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
-import dev.muster.server.replica.HeapShares;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -17,7 +16,7 @@ import java.util.PriorityQueue;
  * @param leaderQuota the quota that it enforces as the leader while the state has none
  */
 public record Memory(Heap heap, long smallestHeapBytes, Quota leaderQuota) {
-    static final Memory UNKNOWN = new Memory(new Heap(0, 0), 0, Quota.NONE);
+    public static final Memory UNKNOWN = new Memory(new Heap(0, 0), 0, Quota.NONE);
 
     /** The quota that applies to this state. */
     public Quota quotaOf(RegistryState state) {

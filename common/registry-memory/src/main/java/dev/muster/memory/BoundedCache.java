@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.answer;
+package dev.muster.memory;
 
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.replica;
+package dev.muster.server.memory;
 
 import dev.muster.core.Quota;
 import java.util.Optional;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.raft;
+package dev.muster.server.memory;
 
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
@@ -19,26 +19,26 @@ import java.util.function.Supplier;
  * <p>The leader cannot tell whether a write repeats one that is in the log and not applied yet. So a refused write enters the log
  * without its operation, which every release rejects. If it is a repetition, the state answers with the stored result of the original.
  */
-final class LeaderQuota {
+public final class LeaderQuota {
     private final Supplier<RegistryState> state;
     private volatile Quota quota = Quota.NONE;
 
-    LeaderQuota(Supplier<RegistryState> state) {
+    public LeaderQuota(Supplier<RegistryState> state) {
         this.state = state;
     }
 
-    void set(Quota newQuota) {
+    public void set(Quota newQuota) {
         quota = newQuota;
     }
 
     /** Whether {@link #submit} may refuse a command now. */
-    boolean isReached() {
+    public boolean isReached() {
         Quota current = quota;
         return !current.isNone() && state.get().quota().isNone() && state.get().usedBytes() > current.bytes();
     }
 
     /** Passes the command to the log, without its operation if that exceeds the quota. */
-    CompletableFuture<Result> submit(Command command, Function<Command, CompletableFuture<Result>> log) {
+    public CompletableFuture<Result> submit(Command command, Function<Command, CompletableFuture<Result>> log) {
         boolean ofClient = command.getOpCase().getNumber() < Command.TERM_STARTED_FIELD_NUMBER;
         Error refusal = ofClient && isReached() ? Registry.quotaRefusal(state.get(), command, quota) : null;
         if (refusal == null) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.answer;
+package dev.muster.response;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.health;
+package dev.muster.server.memory;
 
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.SetQuota;
-import dev.muster.server.replica.HeapShares;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Makes the default quota follow the smallest heap of the members. Only the leader changes the quota. Confined to one thread. */
-final class DefaultQuota {
+public final class DefaultQuota {
     private final Consumer<SetQuota> propose;
     private final Consumer<Quota> enforce;
     private Quota leaderQuota = Quota.NONE;
@@ -20,13 +19,13 @@ final class DefaultQuota {
      * @param propose submits the command; the next run repeats one that has failed
      * @param enforce takes the quota that this node has to enforce while the state has none
      */
-    DefaultQuota(Consumer<SetQuota> propose, Consumer<Quota> enforce) {
+    public DefaultQuota(Consumer<SetQuota> propose, Consumer<Quota> enforce) {
         this.propose = propose;
         this.enforce = enforce;
     }
 
     /** {@code otherHeaps} has the heap of each other member, and 0 for one that has not told it. */
-    Memory run(RegistryState state, boolean leads, Heap own, List<Long> otherHeaps) {
+    public Memory run(RegistryState state, boolean leads, Heap own, List<Long> otherHeaps) {
         long smallest = otherHeaps.stream().filter(heap -> heap > 0).reduce(own.maxBytes(), Math::min);
         long wanted = HeapShares.defaultQuota(smallest);
         // A follower may not have applied the whole log yet, so it does not know the use that a first quota has to

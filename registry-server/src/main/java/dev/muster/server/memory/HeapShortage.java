@@ -1,25 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.raft;
+package dev.muster.server.memory;
 
-import dev.muster.server.replica.HeapShares;
 import java.util.function.Consumer;
 
 /**
  * Says how much heap the data of this node needs, before the node can run out of memory while it reads a snapshot or replays its log. The
  * node tries to start all the same, because the size is an upper bound. Thread-safe.
  */
-final class HeapShortage {
+public final class HeapShortage {
     private final long heapBytes;
     private final Consumer<String> log;
     private long reportedBytes;
 
-    HeapShortage(long heapBytes, Consumer<String> log) {
+    public HeapShortage(long heapBytes, Consumer<String> log) {
         this.heapBytes = heapBytes;
         this.log = log;
     }
 
     /** Reports a shortage, and again whenever the state has grown by a quarter. */
-    synchronized void check(long stateBytes) {
+    public synchronized void check(long stateBytes) {
         if (2 * stateBytes > heapBytes && stateBytes > reportedBytes + reportedBytes / 4) {
             reportedBytes = stateBytes;
             HeapShares.shortage(stateBytes, heapBytes)

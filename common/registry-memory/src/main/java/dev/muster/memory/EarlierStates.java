@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.answer;
+package dev.muster.memory;
 
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.health;
+package dev.muster.server.memory;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -14,7 +14,7 @@ import java.lang.management.MemoryUsage;
  */
 public record Heap(long maxBytes, long usedBytes) {
     /** Measures the heap of this JVM. Its current use would say little, because that includes garbage. */
-    static Heap measure() {
+    public static Heap measure() {
         long used = 0;
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             // Only the pools for long-lived objects support this threshold.

@@ -1,22 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.server.health;
+package dev.muster.server.memory;
 
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
-import dev.muster.server.replica.HeapShares;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** Describes a quota or a heap that is nearly full, for the status of a node. Stateless. */
-final class MemoryWarnings {
+public final class MemoryWarnings {
     private static final int WARNING_PERCENT = 70;
     private static final int NAMED_SERVICES = 3;
 
     private MemoryWarnings() {}
 
     /** Only the leader warns about the quota, so that the status of a cluster has that warning once. */
-    static List<String> of(RegistryState state, Memory memory, boolean leads) {
+    public static List<String> of(RegistryState state, Memory memory, boolean leads) {
         List<String> warnings = new ArrayList<>();
         Quota quota = memory.quotaOf(state);
         if (leads && isHigh(state.usedBytes(), quota.bytes())) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.answer;
+package dev.muster.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
