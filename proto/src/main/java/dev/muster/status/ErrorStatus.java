@@ -26,6 +26,7 @@ public final class ErrorStatus {
     private static final String RETRY_AFTER = "retry_after_millis";
     private static final String QUOTA = "quota";
     private static final String KIND = "kind";
+    private static final String TRY_ANOTHER_NODE = "try_another_node";
 
     /** An election takes longer than a request, so an earlier retry is useless. */
     private static final int UNAVAILABLE_MILLIS = 100;
@@ -51,6 +52,9 @@ public final class ErrorStatus {
         }
         if (error.getKind() != ErrorKind.ERROR_KIND_UNSPECIFIED) {
             info.putMetadata(KIND, error.getKind().name());
+        }
+        if (error.getTryAnotherNode()) {
+            info.putMetadata(TRY_ANOTHER_NODE, "true");
         }
         Status.Code code = code(error.getReason());
         com.google.rpc.Status.Builder status = com.google.rpc.Status.newBuilder()
@@ -99,6 +103,7 @@ public final class ErrorStatus {
                     .setRetryAfterMillis(Integer.parseUnsignedInt(info.getMetadataOrDefault(RETRY_AFTER, "0")))
                     .setQuota(info.getMetadataOrDefault(QUOTA, ""))
                     .setKind(kind(info.getMetadataOrDefault(KIND, "")))
+                    .setTryAnotherNode(Boolean.parseBoolean(info.getMetadataOrDefault(TRY_ANOTHER_NODE, "")))
                     .build());
         } catch (InvalidProtocolBufferException | IllegalArgumentException unknown) {
             return Optional.empty();

@@ -240,6 +240,7 @@ public final class MemoryBudget {
                         "this node has no memory for " + what + " now: its budget of " + capacity()
                                 + " bytes for clients and answers is used up; try again, use another node, or give this one a larger heap")
                 .setRetryAfterMillis(RETRY_AFTER_MILLIS)
+                .setTryAnotherNode(true)
                 .build();
     }
 

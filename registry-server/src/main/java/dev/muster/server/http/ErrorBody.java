@@ -30,6 +30,9 @@ final class ErrorBody {
         if (!error.getQuota().isEmpty()) {
             body.addProperty("quota", error.getQuota());
         }
+        if (error.getTryAnotherNode()) {
+            body.addProperty("tryAnotherNode", true);
+        }
         return body.toString();
     }
 

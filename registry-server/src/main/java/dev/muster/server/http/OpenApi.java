@@ -31,6 +31,7 @@ final class OpenApi {
           "message": {"type": "string"},
           "hint": {"type": "string", "description": "the next step"},
           "incarnation": {"type": "integer", "format": "int64", "description": "of the newer process, if there is one"},
+          "tryAnotherNode": {"type": "boolean", "description": "this node has no memory now, and another one may"},
           "quota": {"type": "string", "description": "with LIMIT: the quota that is exhausted, if it is one: memory"}}}\
         """;
 

@@ -12,6 +12,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -238,10 +239,14 @@ final class ForwardedCall<ReqT, RespT> {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            boolean answered = status.isOk()
-                    || ErrorStatus.error(status.asRuntimeException(trailers)).isPresent();
+            Optional<Error> error =
+                    status.isOk() ? Optional.empty() : ErrorStatus.error(status.asRuntimeException(trailers));
             String cancelled = cancellation;
-            if (answered || REJECTED_BY_GRPC.contains(status.getCode())) {
+            if (error.isPresent() && error.get().getTryAnotherNode()) {
+                // Any other node would forward the call to the same leader.
+                close(ErrorStatus.of(
+                        error.get().toBuilder().clearTryAnotherNode().build()));
+            } else if (status.isOk() || error.isPresent() || REJECTED_BY_GRPC.contains(status.getCode())) {
                 close(status, trailers);
             } else if (LEADERSHIP_MOVED.equals(cancelled) && !isUnary()) {
                 close(ErrorStatus.of(notLeader(newLeader)));
