@@ -112,7 +112,7 @@ public final class HealthMonitor implements AutoCloseable {
                 leadership);
         SlowDiskPolicy slowDisk = new SlowDiskPolicy(diskProbe::latencyMillis, leadership, node.reports::add);
         StateComparison stateComparison = new StateComparison(node.folder.identity(), reactions, diskLoop);
-        DefaultQuota quota = new DefaultQuota(this::propose, node.replica::enforceQuota);
+        DefaultQuota quota = new DefaultQuota(this::propose, node.replica::enforceQuota, loop::nanos);
         Runnable checkMemory = () ->
                 node.health.setMemory(quota.run(node.replica.state(), isLeader(), Heap.measure(), peers.heapBytes()));
         loop.execute(checkMemory);

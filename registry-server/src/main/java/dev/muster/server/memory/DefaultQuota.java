@@ -1,16 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.memory;
 
+import java.util.function.LongSupplier;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.SetQuota;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Makes the default quota follow the smallest heap of the members. Only the leader changes the quota. Confined to one thread. */
+/**
+ * Makes the default quota follow the smallest heap of the members. Only the leader changes the quota. Confined to one
+ * thread.
+ *
+ * <p>A quota that existing data keeps above the default is <i>inherited</i>. It follows the {@link PeakUse} instead of
+ * the current use, so that instances can return after an outage. A node that has just started has to tell an inherited
+ * quota from the default of a larger heap, which falls at once. The state has no field for that, so the size tells: a
+ * default is a whole number of MiB, and an inherited quota is not.
+ */
 public final class DefaultQuota {
     private final Consumer<SetQuota> propose;
     private final Consumer<Quota> enforce;
+    private final PeakUse peakUse;
     private Quota leaderQuota = Quota.NONE;
 
     /**
@@ -18,38 +28,61 @@ public final class DefaultQuota {
      *
      * @param propose submits the command; the next run repeats one that has failed
      * @param enforce takes the quota that this node has to enforce while the state has none
+     * @param nanos a monotonic clock
      */
-    public DefaultQuota(Consumer<SetQuota> propose, Consumer<Quota> enforce) {
+    public DefaultQuota(Consumer<SetQuota> propose, Consumer<Quota> enforce, LongSupplier nanos) {
         this.propose = propose;
         this.enforce = enforce;
+        this.peakUse = new PeakUse(nanos);
     }
 
     /** {@code otherHeaps} has the heap of each other member, and 0 for one that has not told it. */
     public Memory run(RegistryState state, boolean leads, Heap own, List<Long> otherHeaps) {
         long smallest = otherHeaps.stream().filter(heap -> heap > 0).reduce(own.maxBytes(), Math::min);
         long wanted = HeapShares.defaultQuota(smallest);
+        long used = state.usedBytes();
+        long peak = peakUse.record(used);
         // A follower may not have applied the whole log yet, so it does not know the use that a first quota has to
         // cover.
-        Quota next = leaderQuota.withDefault(wanted, state.usedBytes());
-        leaderQuota = leads && state.quota().isNone() ? next : Quota.NONE;
+        Quota next = leaderQuota.withDefault(target(leaderQuota, smallest, used, peak), used);
+        Quota current = state.quota();
+        leaderQuota = leads && current.isNone() ? next : Quota.NONE;
         enforce.accept(leaderQuota);
-        if (leads && isDue(state, wanted, !otherHeaps.contains(0L))) {
-            propose.accept(SetQuota.newBuilder().setBytes(wanted).build());
+        if (leads && state.featureLevel() >= Quota.FEATURE_LEVEL && !current.byOperator()) {
+            long target = target(current, smallest, used, peak);
+            // A member that does not answer may have the smallest heap.
+            boolean awaitsHeaps = !current.isNone() && wanted > current.bytes() && otherHeaps.contains(0L);
+            if (target != current.bytes() && !awaitsHeaps) {
+                propose.accept(SetQuota.newBuilder().setBytes(target).build());
+            }
         }
         return new Memory(own, smallest, next);
     }
 
-    private static boolean isDue(RegistryState state, long wanted, boolean allHeapsKnown) {
-        Quota current = state.quota();
-        if (state.featureLevel() < Quota.FEATURE_LEVEL || current.byOperator()) {
-            return false;
+    /** Returns the size that the quota should have now. */
+    private long target(Quota current, long smallestHeap, long used, long peak) {
+        long wanted = HeapShares.defaultQuota(smallestHeap);
+        long needed = Math.max(used, Math.min(recentUse(current, peak), HeapShares.maxState(smallestHeap)));
+        if (needed <= wanted) {
+            return wanted;
         }
-        long next = current.withDefault(wanted, state.usedBytes()).bytes();
-        if (current.isNone() || next > current.bytes()) {
-            // A member that does not answer may have the smallest heap.
-            return current.isNone() || allHeapsKnown;
+        // The use never raises a quota, and lowers it in steps of at least a tenth.
+        boolean stays = !current.isNone() && needed >= current.bytes() - current.bytes() / 10;
+        long inherited = stays ? current.bytes() : needed;
+        if (inherited <= wanted) {
+            return wanted;
         }
-        // While the use keeps the quota above the default, it follows in steps of a tenth.
-        return next < current.bytes() && (next == wanted || next < current.bytes() - current.bytes() / 10);
+        return HeapShares.isShare(inherited) ? inherited + 1 : inherited;
+    }
+
+    /** Returns the earlier use for which the quota keeps room. The default of a larger heap keeps none. */
+    private long recentUse(Quota current, long peak) {
+        if (current.isNone()) {
+            return peak;
+        }
+        if (HeapShares.isShare(current.bytes())) {
+            return 0;
+        }
+        return peakUse.isComplete() ? peak : current.bytes();
     }
 }

@@ -28,10 +28,20 @@ public final class HeapShares {
         return share(heapBytes, MAX_DIVISOR);
     }
 
+    /** Whether a quota of this size can be the {@link #defaultQuota} of some heap. */
+    static boolean isShare(long quotaBytes) {
+        return quotaBytes % MIB == 0;
+    }
+
+    /** The largest state that this heap can hold twice. */
+    static long maxState(long heapBytes) {
+        return heapBytes / 2;
+    }
+
     /** Says how much heap a state of this size needs, if the heap could not hold it twice. */
     public static Optional<String> shortage(long stateBytes, long heapBytes) {
         long neededMib = (DEFAULT_DIVISOR * stateBytes / MIB / 64 + 1) * 64;
-        return 2 * stateBytes <= heapBytes
+        return stateBytes <= maxState(heapBytes)
                 ? Optional.empty()
                 : Optional.of("its data takes up to " + Quota.text(stateBytes) + ", too much for a heap of "
                         + Quota.text(heapBytes) + "; start the node with at least MUSTER_HEAP=" + neededMib + "m");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.memory;
 
+import dev.muster.v1.DeregisterRequest;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
@@ -30,7 +32,8 @@ final class MemoryTest {
     private RegistryState state = cluster(Limits.FEATURE_LEVEL);
     private Quota enforced = Quota.NONE;
     private int proposals;
-    private final DefaultQuota defaultQuota = new DefaultQuota(this::propose, quota -> enforced = quota);
+    private long nanos;
+    private DefaultQuota defaultQuota = startNode();
 
     @Test
     void leaderProposesAQuarterOfTheSmallestHeapOnce() {
@@ -80,6 +83,108 @@ final class MemoryTest {
     }
 
     @Test
+    void instancesReturnAfterAnOutageAlthoughTheDataIsAboveTheDefault() {
+        inheritQuota();
+
+        deregister("web", 200);
+        leadForHours(23);
+        register("web", 400);
+
+        assertThat(state.catalog().instanceCount()).isEqualTo(400);
+    }
+
+    @Test
+    void inheritedQuotaFollowsThePeakOfTheLastDay() {
+        long inherited = inheritQuota();
+        leadForHours(30);
+
+        deregister("web", 100);
+        long peak = state.usedBytes();
+        leadForHours(12);
+        deregister("web", 400);
+        leadForHours(12);
+        assertThat(state.quota().bytes()).isEqualTo(inherited);
+
+        leadForHours(1);
+        assertThat(state.quota().bytes()).isEqualTo(peak);
+        leadForHours(12);
+        assertThat(state.quota().bytes()).isEqualTo(MIB);
+        assertThat(proposals).isEqualTo(4);
+    }
+
+    @Test
+    void leaderThatStartedDuringTheOutageKeepsAnInheritedQuotaForADay() {
+        long inherited = inheritQuota();
+        deregister("web", 200);
+
+        defaultQuota = startNode();
+        leadForHours(23);
+        assertThat(state.quota().bytes()).isEqualTo(inherited);
+
+        leadForHours(1);
+        assertThat(state.quota().bytes()).isEqualTo(MIB);
+    }
+
+    @Test
+    void fullQuotaOfALargerHeapIsInherited() {
+        lead(8 * MIB);
+        register("web", 600);
+        lead(6 * MIB);
+
+        deregister("web", 600);
+        defaultQuota = startNode();
+        lead(6 * MIB);
+
+        assertThat(Quota.text(state.quota().bytes())).isEqualTo("2 MiB");
+    }
+
+    @Test
+    void unusedQuotaOfALargerHeapFallsAtOnceAfterARestart() {
+        lead(8 * MIB);
+
+        defaultQuota = startNode();
+        lead(6 * MIB);
+
+        assertThat(state.quota().bytes()).isEqualTo(MIB);
+    }
+
+    @Test
+    void inheritedQuotaKeepsNoRoomBeyondHalfOfTheSmallestHeap() {
+        inheritQuota();
+        deregister("web", 200);
+
+        lead(5 * MIB / 2);
+
+        assertThat(state.quota().bytes()).isEqualTo(5 * MIB / 4);
+    }
+
+    @Test
+    void operatorEndsAnInheritedQuotaAtOnce() {
+        inheritQuota();
+        deregister("web", 200);
+
+        propose(SetQuota.newBuilder().setBytes(MIB).setSource(SetQuota.Source.SOURCE_RESET).build());
+        lead(4 * MIB);
+
+        assertThat(state.quota().bytes()).isEqualTo(MIB);
+    }
+
+    @Test
+    void belowLevelFiveANewLeaderCoversTheUseThatItSawAsAFollower() {
+        state = cluster(4);
+        register("web", 400);
+        long peak = state.usedBytes();
+        defaultQuota.run(state, false, HEAP, List.of(4 * MIB));
+
+        deregister("web", 200);
+        leadForHours(24);
+        assertThat(enforced.bytes()).isEqualTo(peak);
+
+        leadForHours(1);
+        assertThat(enforced.bytes()).isEqualTo(MIB);
+    }
+
+    @Test
     void leaderWarnsFromSeventyPercentAndNamesTheLargestServices() {
         register("web", 100);
         register("db", 50);
@@ -118,6 +223,33 @@ final class MemoryTest {
                 .singleElement()
                 .asString()
                 .endsWith("MUSTER_HEAP=64m");
+    }
+
+    private DefaultQuota startNode() {
+        return new DefaultQuota(this::propose, quota -> enforced = quota, () -> nanos);
+    }
+
+    /** Registers 400 instances, and gives a member a heap whose default is too small for them. Returns the quota. */
+    private long inheritQuota() {
+        lead(16 * MIB);
+        register("web", 400);
+        lead(4 * MIB);
+        assertThat(state.quota().bytes()).isEqualTo(state.usedBytes()).isGreaterThan(MIB);
+        return state.quota().bytes();
+    }
+
+    private void leadForHours(int hours) {
+        for (int hour = 0; hour < hours; hour++) {
+            nanos += Duration.ofHours(1).toNanos();
+            lead(4 * MIB);
+        }
+    }
+
+    private void deregister(String service, int count) {
+        for (int i = 0; i < count; i++) {
+            InstanceKey.Builder key = InstanceKey.newBuilder().setService(service).setId("i" + i);
+            state = apply(state, Command.newBuilder().setDeregister(DeregisterRequest.newBuilder().setKey(key)));
+        }
     }
 
     private Memory lead(long... otherHeaps) {
