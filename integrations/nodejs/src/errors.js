@@ -16,10 +16,12 @@ export class MusterError extends Error {
 /** An attempt has failed, and another one may succeed. `uncertain` is whether it may have been executed. */
 export class Retry extends Error {
   /** @param {string} message */
-  constructor(message, { uncertain = false, after = 0 } = {}) {
+  constructor(message, { uncertain = false, after = 0, nodeFull = false } = {}) {
     super(message);
     this.uncertain = uncertain;
     this.after = after;
+    /** Whether the pause `after` applies only to this node, which has no memory. */
+    this.nodeFull = nodeFull;
   }
 }
 

@@ -104,7 +104,7 @@ export class Transport {
         uncertain ||= failure.uncertain;
         error = this.failed(node, failure);
         if (now() - sentAt > wait + limit / 2) limit *= 1.5; // All nodes may be slow.
-        const delay = failure.after + backoff(failures, patience);
+        const delay = this.pauseAfter(failure) + backoff(failures, patience);
         if (now() + delay >= deadline) break;
         leave();
         await pause(delay, signal);
@@ -151,9 +151,18 @@ export class Transport {
     const hint = node.hasPort || node.hasAnswered ? '' : ' (the endpoint has no port; that of a node is 7442 by default)';
     this.lastFailure = `${node.url}: ${retry.message}${hint}`;
     this.logger.debug(this.lastFailure);
+    if (retry.nodeFull) node.failedAt = now(); // The connections stay, because a full node admits no new ones.
     if (retry.after) return new MusterError('LIMIT', this.lastFailure);
     node.fail();
     return new MusterError('UNAVAILABLE', `no node serves; the last one was ${this.lastFailure}`);
+  }
+
+  /**
+   * Returns the least time until the next attempt. Call `failed` first.
+   * @param {Retry} retry
+   */
+  pauseAfter({ after, nodeFull }) {
+    return nodeFull ? Math.max(0, this.choose().failedAt + after - now()) : after;
   }
 
   /**
@@ -201,7 +210,9 @@ async function readJson({ chunks }) {
 function refusal({ status, retryAfter }, body) {
   const fromNode = body.code && body.hint;
   const message = fromNode ? body.message : `HTTP ${status}, not from Muster`;
-  if (status === 429 && (retryAfter || !fromNode)) return new Retry(message, { after: Number(retryAfter) * 1000 || 1000 });
+  if (status === 429 && (retryAfter || !fromNode)) {
+    return new Retry(message, { after: Number(retryAfter) * 1000 || 1000, nodeFull: Boolean(body.tryAnotherNode) });
+  }
   if (!fromNode || TRANSIENT.has(body.code)) return new Retry(message, { uncertain: !fromNode || status === 504 });
   const needsHint = status === 403 && !lacksPermission(body);
   return new MusterError(body.code, needsHint ? `${message}; ${body.hint}` : message);

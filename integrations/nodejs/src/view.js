@@ -86,7 +86,7 @@ export class View extends EventEmitter {
         if (error instanceof Retry) {
           const problem = transport.failed(node, error);
           if (this.#failures >= transport.nodes.length) this.#task.report(problem);
-          await pause(error.after, signal);
+          await pause(transport.pauseAfter(error), signal);
         } else {
           this.#task.report(toMusterError(error));
           if (this.problem?.code === 'INVALID') throw error;

@@ -33,12 +33,16 @@ class Answer(NamedTuple):
 
 
 class Retry(Exception):
-    """An attempt has failed, and another one may succeed. `uncertain` is whether it may have been executed."""
+    """An attempt has failed, and another one may succeed. `uncertain` is whether it may have been executed.
 
-    def __init__(self, message: str, *, uncertain: bool = False, after: float = 0) -> None:
+    `node_full` is whether the pause `after` applies only to this node, which has no memory.
+    """
+
+    def __init__(self, message: str, *, uncertain: bool = False, after: float = 0, node_full: bool = False) -> None:
         super().__init__(message)
         self.uncertain = uncertain
         self.after = after
+        self.node_full = node_full
 
 
 def path(*names: str, **query: str) -> str:
@@ -114,7 +118,7 @@ class Transport:
                     break
                 except Retry as retry:
                     uncertain |= retry.uncertain
-                    error, after = self.failed(node, retry), retry.after
+                    error, after = self.failed(node, retry), self.pause_after(retry)
             if monotonic() - now >= wait + limit:
                 limit *= 1.5  # All nodes may be slow.
             failures += 1
@@ -154,10 +158,16 @@ class Transport:
         if not (node.has_port or node.has_answered):
             self.last_failure = failure = f"{failure} (the endpoint has no port; that of a node is 7442 by default)"
         log.debug("%s", failure)
+        if retry.node_full:
+            node.failed_at = monotonic()  # The connections stay, because a full node admits no new ones.
         if retry.after:
             return MusterError(failure, "LIMIT")
         node.fail()
         return UnavailableError(f"no node serves; the last one was {failure}")
+
+    def pause_after(self, retry: Retry) -> float:
+        """Return the least time until the next attempt. Call `failed` first."""
+        return max(0, self.choose().failed_at + retry.after - monotonic()) if retry.node_full else retry.after
 
     def check_epoch(self, body: Json) -> None:
         """Follow a restore, and never go back to the cluster that it has replaced."""
@@ -211,7 +221,7 @@ def _refusal(response: HTTPResponse, body: Json) -> Exception:
     message = body["message"] if from_node else f"HTTP {response.status}, not from Muster"
     after = response.getheader("Retry-After", "")
     if response.status == 429 and (after or not from_node):
-        return Retry(message, after=int(after) if after.isdecimal() else 1)
+        return Retry(message, after=int(after) if after.isdecimal() else 1, node_full=bool(body.get("tryAnotherNode")))
     if not from_node or body["code"] in TRANSIENT:
         return Retry(message, uncertain=not from_node or response.status == 504)
     if response.status == 403 and not _lacks_permission(body):

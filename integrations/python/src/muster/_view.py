@@ -91,7 +91,7 @@ class View(Task):
                     self._follow(node, turn.close)
                 pause = 0
             except Retry as retry:
-                pause, problem = retry.after, self._transport.failed(node, retry)
+                problem, pause = self._transport.failed(node, retry), self._transport.pause_after(retry)
                 if self._failures >= len(self._transport.nodes):
                     self._report(problem)
             except Exception as thrown:
