@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The heap that the launcher derives from cgroups. The cgroups are plain folders, and the JDK sees no limit. */
 @DisabledOnOs(OS.WINDOWS)
 final class MemoryLimitIT {
-    private static final Path HOME = Path.of(System.getProperty("muster.distribution")).toAbsolutePath();
+    private static final Path HOME =
+            Path.of(System.getProperty("muster.distribution")).toAbsolutePath();
     private static final long GIB = 1L << 30;
     private static final String V1 = "cgroup cgroup rw,cpu,memory";
     private static final String V2 = "cgroup2 cgroup2 rw";
@@ -99,7 +100,8 @@ final class MemoryLimitIT {
     }
 
     private Result server(String heap) throws IOException, InterruptedException {
-        Map<String, String> variables = Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "MUSTER_HEAP", heap);
+        Map<String, String> variables =
+                Map.of("JAVA_HOME", folder.resolve("jdk").toString(), "MUSTER_HEAP", heap);
         return Script.run(folder, variables, folder.resolve("bin/muster").toString(), "server");
     }
 }

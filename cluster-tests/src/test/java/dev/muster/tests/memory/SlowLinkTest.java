@@ -4,6 +4,7 @@ package dev.muster.tests.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.MusterClient;
+import dev.muster.client.ServiceView;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TcpProxy;
 import dev.muster.testing.TestCluster;
@@ -32,6 +33,21 @@ final class SlowLinkTest {
                 settings -> settings.endpoints(slowLinks).discovery(false).requestTimeout(Duration.ofSeconds(12)));
 
         assertThat(client.lookup(SHAPE.key(0).getService()).instances()).hasSize(INSTANCES);
+    }
+
+    /** The list takes more than 11 s, and a stream may be silent for 9 s. */
+    @Test
+    void aViewWaitsForAListThatIsStillArriving(TestCluster cluster) {
+        TestNode leader = cluster.awaitLeader();
+        SHAPE.register(cluster.closedWithCluster(RawNode.at(leader.endpoint())), 1_024);
+        String link = slowLink(cluster, leader);
+        MusterClient client =
+                cluster.clientOf(settings -> settings.endpoints(link).discovery(false));
+
+        ServiceView view = client.view(SHAPE.key(0).getService());
+
+        assertThat(view.ready()).succeedsWithin(Duration.ofSeconds(40));
+        assertThat(view.instances()).hasSize(1_024);
     }
 
     private static String slowLink(TestCluster cluster, TestNode node) {

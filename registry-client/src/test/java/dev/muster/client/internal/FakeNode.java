@@ -8,6 +8,7 @@ import dev.muster.status.ErrorStatus;
 import dev.muster.support.FreePorts;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.Error;
 import dev.muster.v1.EventsGrpc;
 import dev.muster.v1.GrantLeaseRequest;
 import dev.muster.v1.GrantLeaseResponse;
@@ -61,6 +62,12 @@ import java.util.function.Function;
 /** A scripted node on a real port. Tests take the streams that clients open, and define the answers to unary calls. */
 public final class FakeNode implements AutoCloseable {
     public static final long TIMEOUT_SECONDS = 20;
+
+    /** The refusal of a node that has no memory. */
+    public static final Error FULL = ErrorMapper.error(dev.muster.v1.Reason.REASON_LIMIT, "no memory").toBuilder()
+            .setRetryAfterMillis(1_000)
+            .setTryAnotherNode(true)
+            .build();
 
     /** As many as a real node accepts. */
     private static final int CALLS_PER_CONNECTION = 128;

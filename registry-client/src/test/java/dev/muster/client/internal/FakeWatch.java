@@ -4,6 +4,7 @@ package dev.muster.client.internal;
 import com.google.protobuf.ByteString;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.status.ErrorStatus;
+import dev.muster.v1.Error;
 import dev.muster.v1.Header;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
@@ -122,10 +123,12 @@ public final class FakeWatch implements StreamObserver<WatchRequest> {
     }
 
     public void refuse(long watch, Reason reason) {
+        refuse(watch, ErrorMapper.error(reason, "refused as " + reason));
+    }
+
+    public void refuse(long watch, Error error) {
         send(WatchResponse.newBuilder()
-                .setError(WatchError.newBuilder()
-                        .setWatch(watch)
-                        .setError(ErrorMapper.error(reason, "refused as " + reason))));
+                .setError(WatchError.newBuilder().setWatch(watch).setError(error)));
     }
 
     public void fail(Reason reason) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.memory;
 
-import java.util.function.LongSupplier;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.internal.v1.SetQuota;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Makes the default quota follow the smallest heap of the members. Only the leader changes the quota. Confined to one

@@ -123,6 +123,7 @@ final class LongAnswersTest {
                     node.send("GET", "/v1/services/big", ""), node.send("POST", "/v1/batch", " ".repeat(20_000)))) {
                 assertThat(refused.statusCode()).isEqualTo(429);
                 assertThat(refused.headers().firstValue("retry-after")).hasValue("1");
+                assertThat(refused.body()).contains("\"tryAnotherNode\":true");
             }
             assertThat(node.status("GET", "/v1/services/other", "")).isEqualTo(200);
         } finally {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.memory;
 
-import dev.muster.v1.DeregisterRequest;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
@@ -16,10 +14,12 @@ import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.SetQuota;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.internal.v1.TermStarted;
+import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import dev.muster.v1.InstanceKey;
 import dev.muster.v1.RegisterRequest;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -163,7 +163,10 @@ final class MemoryTest {
         inheritQuota();
         deregister("web", 200);
 
-        propose(SetQuota.newBuilder().setBytes(MIB).setSource(SetQuota.Source.SOURCE_RESET).build());
+        propose(SetQuota.newBuilder()
+                .setBytes(MIB)
+                .setSource(SetQuota.Source.SOURCE_RESET)
+                .build());
         lead(4 * MIB);
 
         assertThat(state.quota().bytes()).isEqualTo(MIB);
@@ -247,8 +250,12 @@ final class MemoryTest {
 
     private void deregister(String service, int count) {
         for (int i = 0; i < count; i++) {
-            InstanceKey.Builder key = InstanceKey.newBuilder().setService(service).setId("i" + i);
-            state = apply(state, Command.newBuilder().setDeregister(DeregisterRequest.newBuilder().setKey(key)));
+            InstanceKey.Builder key =
+                    InstanceKey.newBuilder().setService(service).setId("i" + i);
+            state = apply(
+                    state,
+                    Command.newBuilder()
+                            .setDeregister(DeregisterRequest.newBuilder().setKey(key)));
         }
     }
 

@@ -3,9 +3,12 @@ package dev.muster.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.Hang;
 import dev.muster.server.peer.ChannelPool;
 import dev.muster.server.replica.Replicas;
+import dev.muster.status.ErrorStatus;
+import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegisterResponse;
@@ -107,6 +110,29 @@ final class ForwardedCallTest {
             forward("127.0.0.1:" + mute.getLocalPort(), call -> {}, ForwardedCall::onLeaderLost);
 
             assertThat(caller.told()).isEqualTo(Reason.REASON_UNAVAILABLE);
+        }
+    }
+
+    @Test
+    void refusalOfAFullLeaderDoesNotAdviseAnotherNode() throws IOException {
+        Error refusal = new MemoryBudget(0, () -> 0).refusal("a further call");
+        assertThat(Refusals.error(ErrorStatus.of(refusal)).getTryAnotherNode()).isTrue();
+        Server full = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new RegistryGrpc.RegistryImplBase() {
+                    @Override
+                    public void register(RegisterRequest request, StreamObserver<RegisterResponse> response) {
+                        response.onError(ErrorStatus.of(refusal));
+                    }
+                })
+                .build()
+                .start();
+        try {
+            forward("127.0.0.1:" + full.getPort(), call -> {}, call -> {});
+
+            assertThat(Refusals.error(caller.closed.join()))
+                    .isEqualTo(refusal.toBuilder().clearTryAnotherNode().build());
+        } finally {
+            full.shutdownNow();
         }
     }
 

@@ -162,6 +162,26 @@ final class ForwardingTest {
     }
 
     @Test
+    void resultAboveTheLimitOfItsRequestIsNotForwarded() {
+        leader.registry().register(Replicas.register("orders", "a", 0));
+        TestStream<ClientFrame, ServerFrame> stream = session();
+        stream.take();
+        Request.Builder lookup = Request.newBuilder().setLookup(read(Consistency.CONSISTENCY_LINEARIZABLE));
+
+        stream.send(ClientFrame.newBuilder()
+                .addRequests(lookup.setMaxResultBytes(10))
+                .build());
+        assertThat(stream.take().getReplies(0).getResult().getError().getReason())
+                .isEqualTo(Reason.REASON_UNAVAILABLE);
+
+        stream.send(ClientFrame.newBuilder()
+                .addRequests(lookup.setMaxResultBytes(1_000))
+                .build());
+        assertThat(stream.take().getReplies(0).getResult().getLookup().getInstancesCount())
+                .isOne();
+    }
+
+    @Test
     void aPassedOnStreamIsToldOfTheNewLeader() {
         TestStream<ClientFrame, ServerFrame> stream = session();
         stream.take();

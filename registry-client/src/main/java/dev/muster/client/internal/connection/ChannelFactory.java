@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  * pings, because the streams of a client detect a silent node themselves. Thread-safe.
  */
 public final class ChannelFactory {
-    /** The list of a large service arrives in one message. */
-    private static final int MAX_MESSAGE_BYTES = 64 << 20;
+    /** A list arrives in one message, and the limits of a service allow more than 1 GB. */
+    private static final int MAX_MESSAGE_BYTES = Integer.MAX_VALUE;
 
     /**
      * After this time gRPC tries the next address of the host. A machine that is down does not reject connections, it

@@ -56,6 +56,7 @@ final class HedgedCall<R> {
     private String nextAddress;
     private EventLoop.Timer nextAttempt = () -> {};
     private String problem;
+    private int attempts;
     private boolean metOtherCluster;
     private boolean waitsForNode;
 
@@ -135,6 +136,7 @@ final class HedgedCall<R> {
         if (result.isDone()) {
             return;
         }
+        attempts++;
         String address = nextAddress;
         List<String> addresses = nodePool.addresses();
         nextAddress = addresses.get((addresses.indexOf(address) + 1) % addresses.size());
@@ -211,7 +213,12 @@ final class HedgedCall<R> {
             }
             CompletableFuture<A> answer = new CompletableFuture<>();
             CompletableFuture<A> call = calls.step(
-                    address, method, request, callTimeout(), !untilDue().isZero());
+                    address,
+                    method,
+                    request,
+                    callTimeout(),
+                    !untilDue().isZero(),
+                    attempts < nodePool.addresses().size());
             steps.add(call);
             Futures.whenDone(call, (value, failure) -> loop.execute(() -> Futures.forward(call, answer)));
             return answer;

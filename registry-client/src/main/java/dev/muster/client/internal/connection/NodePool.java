@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -266,8 +267,17 @@ public final class NodePool {
         }
     }
 
+    /** Returns the other nodes that are not being skipped, in the order in which this client tries them. */
+    public List<String> alternativesTo(String address) {
+        return Stream.iterate(nextAfter(address), this::nextAfter)
+                .limit(addresses.size())
+                .distinct()
+                .filter(other -> !other.equals(address) && !isAvoided(other))
+                .toList();
+    }
+
     /** Returns the next node that is not being skipped, or simply the next one if all are. */
-    private String nextAfter(String address) {
+    String nextAfter(String address) {
         List<String> all = addresses;
         int turn = all.indexOf(address);
         return IntStream.rangeClosed(1, all.size())

@@ -6,6 +6,7 @@ import dev.muster.client.internal.loop.LagAwareTimer;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.v1.Reason;
+import io.grpc.CallOptions;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
@@ -29,7 +30,11 @@ public final class NodeStream<Q, R> {
     private Runnable onWritable = () -> {};
     private @Nullable ClientCallStreamObserver<Q> call;
     private EventLoop.@Nullable Timer silenceTimer;
+    private Duration extension = Duration.ZERO;
     private boolean ended;
+
+    /** Whether a further part of a long frame has arrived. Set on gRPC's thread. */
+    private volatile boolean hasProgress;
 
     public NodeStream(
             EventLoop loop,
@@ -82,16 +87,29 @@ public final class NodeStream<Q, R> {
     public void expectFrameWithin(Duration time) {
         cancelSilenceTimer();
         if (!ended) {
-            silenceTimer = LagAwareTimer.start(
-                    loop,
-                    time,
-                    () -> fail(new CallFailure(
-                            ErrorMapper.error(
-                                    Reason.REASON_UNAVAILABLE,
-                                    "nothing from " + address + " for " + time.toMillis() + " ms"),
-                            false,
-                            true)));
+            silenceTimer = LagAwareTimer.start(loop, time, () -> frameOverdue(time));
         }
+    }
+
+    private void frameOverdue(Duration time) {
+        if (hasProgress) {
+            hasProgress = false;
+            extension = extension.plus(time);
+            expectFrameWithin(time);
+        } else {
+            String message = "nothing from " + address + " for " + time.toMillis() + " ms";
+            fail(new CallFailure(ErrorMapper.error(Reason.REASON_UNAVAILABLE, message), false, true));
+        }
+    }
+
+    /** Returns the options for a call whose node does not count as silent while parts of a long frame arrive. */
+    public CallOptions allowLongFrames() {
+        return CallOptions.DEFAULT.withStreamTracerFactory(new ProgressTracer(() -> {}, () -> hasProgress = true));
+    }
+
+    /** Returns the additional time that the current frame got because of its length. */
+    public Duration extension() {
+        return extension;
     }
 
     /** Ends the stream normally. */
@@ -148,7 +166,9 @@ public final class NodeStream<Q, R> {
             loop.execute(() -> {
                 if (!ended) {
                     cancelSilenceTimer();
+                    hasProgress = false;
                     onFrame.accept(NodeStream.this, frame);
+                    extension = Duration.ZERO;
                 }
             });
         }

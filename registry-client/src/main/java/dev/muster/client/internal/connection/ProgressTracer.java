@@ -15,7 +15,7 @@ final class ProgressTracer extends ClientStreamTracer.Factory {
     private final Runnable onSent;
     private final Runnable onLongAnswer;
 
-    /** Both tasks run on any thread, also repeatedly. */
+    /** Both tasks run on any thread, also repeatedly: {@code onLongAnswer} for each 256 KiB of one message. */
     ProgressTracer(Runnable onSent, Runnable onLongAnswer) {
         this.onLongAnswer = onLongAnswer;
         this.onSent = onSent;
@@ -27,8 +27,14 @@ final class ProgressTracer extends ClientStreamTracer.Factory {
             private final AtomicLong received = new AtomicLong();
 
             @Override
+            public void inboundMessage(int number) {
+                received.set(0);
+            }
+
+            @Override
             public void inboundWireSize(long bytes) {
                 if (received.addAndGet(bytes) > LONG_ANSWER_BYTES) {
+                    received.set(0);
                     onLongAnswer.run();
                 }
             }

@@ -10,6 +10,7 @@ import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.mapping.Retry;
 import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
 import dev.muster.v1.StatusRequest;
 import dev.muster.v1.StatusResponse;
@@ -20,9 +21,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A read is tried at one node after the other until the request timeout. Any other call is repeated only if the
  * previous attempt was certainly not executed. Unless the caller names the node, a node outside of the {@link HomeCluster}
- * counts as one that has failed. Thread-safe.
+ * counts as one that has failed. A call for which a node has no memory goes on at the others. The home stays, because
+ * that node still serves the streams that it has admitted. Thread-safe.
  */
 public final class UnaryCalls {
     /**
@@ -201,12 +206,19 @@ public final class UnaryCalls {
      * One attempt of a hedged call. It is repeated only if the node limits the rate of requests. Cancelling the result cancels the call.
      *
      * @param waits whether the call may stay at the node for long
+     * @param hasAlternative whether the hedged call has a node left to try; lack of memory is then {@code UNAVAILABLE}
      */
     <Q, R> CompletableFuture<R> step(
-            String address, MethodDescriptor<Q, R> method, Q request, Duration limit, boolean waits) {
+            String address,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Duration limit,
+            boolean waits,
+            boolean hasAlternative) {
         Call<Q, R> call = new Call<>(method, request, true, address, loop.nanoTime() + limit.toNanos());
         call.isStep = true;
         call.waits = waits;
+        call.hasAlternative = hasAlternative;
         return start(call);
     }
 
@@ -251,6 +263,7 @@ public final class UnaryCalls {
         private final Backoff backoff = backoff();
         private boolean isStep;
         private boolean waits;
+        private boolean hasAlternative;
         private NodeChannels.@Nullable Lane lane;
         private int tooOldAnswers;
         private int unsupportedAnswers;
@@ -263,6 +276,12 @@ public final class UnaryCalls {
         private String address = "";
 
         private @Nullable ClientCall<?, ?> current;
+
+        /** The node of the next attempt, once a node has had no memory for this call. */
+        private @Nullable String detour;
+
+        /** When each node that had no memory may be asked again, by the loop's clock. */
+        private final Map<String, Long> fullUntil = new HashMap<>();
 
         Call(MethodDescriptor<Q, R> method, Q request, boolean read, @Nullable String fixedAddress, long deadline) {
             this.method = method;
@@ -315,7 +334,7 @@ public final class UnaryCalls {
             if (answer.isDone()) {
                 return;
             }
-            address = fixedAddress == null ? nodePool.home() : fixedAddress;
+            address = fixedAddress == null ? Objects.requireNonNullElse(detour, nodePool.home()) : fixedAddress;
             if (fixedAddress == null && guard.needsCheck(address)) {
                 checkNode();
             } else {
@@ -438,7 +457,11 @@ public final class UnaryCalls {
                 answer.completeExceptionally(mismatch.get());
                 return;
             }
-            Duration pause = pause(failure);
+            if (hasAlternative && failure.error().getTryAnotherNode()) {
+                fail(Fate.NOT_APPLIED, failure.describe(address));
+                return;
+            }
+            Duration pause = planNextAttempt(failure.error());
             boolean retry = fixedAddress == null
                     ? isRetryable(failure)
                     : isStep && failure.error().getRetryAfterMillis() > 0;
@@ -454,9 +477,16 @@ public final class UnaryCalls {
             }
         }
 
-        private Duration pause(CallFailure failure) {
+        /** Continues a detour or begins one. Returns the pause before the next attempt. */
+        private Duration planNextAttempt(Error error) {
             Duration pause = backoff.next();
-            Duration requested = Duration.ofMillis(failure.error().getRetryAfterMillis());
+            Duration requested = Duration.ofMillis(error.getRetryAfterMillis());
+            if (fixedAddress == null && (error.getTryAnotherNode() || (detour != null && requested.isZero()))) {
+                long now = loop.nanoTime();
+                fullUntil.put(address, now + requested.toNanos());
+                detour = nodePool.nextAfter(address);
+                requested = Duration.ofNanos(fullUntil.getOrDefault(detour, now) - now);
+            }
             return requested.compareTo(pause) > 0 ? requested : pause;
         }
 

@@ -36,6 +36,9 @@ final class SessionReads {
 
     static final int MAX_FRAME_LOOKUPS = 512;
 
+    /** A longer list comes from the home node in a separate call, so it is not forwarded and delays no keep-alive. */
+    private static final int MAX_RESULT_BYTES = 1 << 20;
+
     private final EventLoop loop;
     private final Duration timeout;
     private final Consumer<PendingRead> fallback;
@@ -69,8 +72,10 @@ final class SessionReads {
         for (int count = 0; count < MAX_FRAME_LOOKUPS && sent.size() < MAX_UNANSWERED && !outbox.isEmpty(); count++) {
             PendingRead read = outbox.remove();
             sent.put(--lastCorrelation, read);
-            frame.addRequests(
-                    Request.newBuilder().setCorrelation(lastCorrelation).setLookup(read.request()));
+            frame.addRequests(Request.newBuilder()
+                    .setCorrelation(lastCorrelation)
+                    .setMaxResultBytes(MAX_RESULT_BYTES)
+                    .setLookup(read.request()));
         }
     }
 
@@ -92,7 +97,7 @@ final class SessionReads {
         Error error = result.getError();
         if (!result.hasError()) {
             read.answer().complete(result.getLookup());
-        } else if (Retry.READ.follows(error.getReason())) {
+        } else if (Retry.READ.follows(error.getReason()) || error.getRetryAfterMillis() > 0) {
             fallback.accept(read);
         } else {
             read.answer().completeExceptionally(ErrorMapper.exception(error));

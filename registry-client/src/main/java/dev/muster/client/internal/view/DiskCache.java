@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.view;
 
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.muster.client.Position;
 import dev.muster.client.ServiceInstance;
@@ -111,7 +112,7 @@ public final class DiskCache {
         return URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
 
-    private static byte[] encode(CachedList cached) {
+    private static byte[] encode(CachedList cached) throws IOException {
         Position position = cached.list.position();
         WatchSnapshot.Builder snapshot = WatchSnapshot.newBuilder()
                 .setHeader(Header.newBuilder()
@@ -119,16 +120,13 @@ public final class DiskCache {
                         .setEpochOrdinal(position.epochOrdinal())
                         .setRevision(position.revision()));
         cached.list.all().forEach(instance -> snapshot.addInstances(InstanceMapper.listedInstance(instance)));
-        byte[] list = snapshot.build().toByteArray();
-        ByteBuffer body = ByteBuffer.allocate(Long.BYTES + list.length)
-                .putLong(cached.confirmedAtMillis)
-                .put(list)
-                .flip();
-        return ByteBuffer.allocate(HEADER_BYTES + body.remaining())
-                .putLong(MAGIC)
-                .putInt(checksum(body.duplicate()))
-                .put(body)
-                .array();
+        WatchSnapshot list = snapshot.build();
+        // One array, because a list can take a large part of the heap.
+        ByteBuffer file = ByteBuffer.allocate(HEADER_BYTES + Long.BYTES + list.getSerializedSize());
+        file.position(HEADER_BYTES).putLong(cached.confirmedAtMillis);
+        list.writeTo(CodedOutputStream.newInstance(file.array(), file.position(), file.remaining()));
+        int checksum = checksum(file.position(HEADER_BYTES));
+        return file.rewind().putLong(MAGIC).putInt(checksum).array();
     }
 
     private static CachedList decode(String namespace, String service, ByteBuffer file) throws IOException {

@@ -30,6 +30,7 @@ import dev.muster.v1.WatchHelloReply;
 import dev.muster.v1.WatchRequest;
 import dev.muster.v1.WatchResponse;
 import dev.muster.v1.WatchSnapshot;
+import io.grpc.stub.ClientCalls;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -91,6 +92,7 @@ public final class WatchStream {
     private final Backoff backoff;
     private final Set<LiveView> views = new LinkedHashSet<>();
     private final DeniedViews denied;
+    private final CapacityProbe capacityProbe;
 
     private @Nullable Stream stream;
     private EventLoop.@Nullable Timer retryTimer;
@@ -129,6 +131,7 @@ public final class WatchStream {
                 RESUBSCRIBE_PAUSE,
                 request -> calls.readNode(nodePool.home(), RegistryGrpc.getLookupMethod(), request),
                 this::reopen);
+        this.capacityProbe = new CapacityProbe(loop, nodePool, this::reopen);
         this.movedNanos = loop.nanoTime() - SILENCE_TIMEOUT.toNanos();
         cluster.addListener(reason -> restartViews());
     }
@@ -254,6 +257,16 @@ public final class WatchStream {
         problem = null;
     }
 
+    private WatchRequest hello() {
+        return WatchRequest.newBuilder()
+                .setHello(WatchHello.newBuilder().setClientName(clientName).setClusterId(cluster.id()))
+                .build();
+    }
+
+    static boolean isCurrent(Header header) {
+        return header.getAgeMillis() >= 0 && header.getAgeMillis() <= MAX_AGE.toMillis();
+    }
+
     /** One stream to one node, with its subscriptions. */
     private final class Stream {
         private final NodeStream<WatchRequest, WatchResponse> node =
@@ -269,10 +282,10 @@ public final class WatchStream {
         private EventLoop.@Nullable Timer leaveTimer;
 
         void open() {
-            node.open(observer ->
-                    WatchGrpc.newStub(nodePool.channel(node.address())).open(observer));
-            send(WatchRequest.newBuilder()
-                    .setHello(WatchHello.newBuilder().setClientName(clientName).setClusterId(cluster.id())));
+            node.open(observer -> ClientCalls.asyncBidiStreamingCall(
+                    nodePool.channel(node.address()).newCall(WatchGrpc.getOpenMethod(), node.allowLongFrames()),
+                    observer));
+            node.send(hello());
             permittedViews().forEach(this::subscribe);
             node.expectFrameWithin(HELLO_TIMEOUT);
         }
@@ -332,7 +345,7 @@ public final class WatchStream {
 
         private void checkAge(Header header) {
             boolean known = header.getAgeMillis() >= 0;
-            if (known && header.getAgeMillis() <= MAX_AGE.toMillis()) {
+            if (isCurrent(header)) {
                 oldNodes = 0;
                 if (leaveTimer != null) {
                     leaveTimer.cancel();
@@ -394,8 +407,18 @@ public final class WatchStream {
             if (result == FrameResult.STALE) {
                 LOG.debug("{} sent an outdated frame for the view of {}", node.address(), view.service());
             } else {
-                view.frameApplied(result, header);
+                view.frameApplied(result, afterTransfer(header));
             }
+        }
+
+        /** A long list has aged on its way. */
+        private Header afterTransfer(Header header) {
+            long millis = node.extension().toMillis();
+            return millis == 0 || header.getAgeMillis() < 0
+                    ? header
+                    : header.toBuilder()
+                            .setAgeMillis(header.getAgeMillis() + millis)
+                            .build();
         }
 
         private void subscriptionRefused(WatchError refusal) {
@@ -433,6 +456,9 @@ public final class WatchStream {
                 }
                 view.setProblem(refused);
                 loop.schedule(RESUBSCRIBE_PAUSE, () -> resubscribe(view));
+                if (error.getTryAnotherNode()) {
+                    capacityProbe.search(node, hello());
+                }
             }
         }
 

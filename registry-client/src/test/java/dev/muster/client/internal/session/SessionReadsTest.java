@@ -144,6 +144,22 @@ final class SessionReadsTest {
     }
 
     @Test
+    void lookupForWhichTheLeaderHasNoMemoryFallsBackToASeparateCall() {
+        CompletableFuture<LookupResult> lookup = lookup("payments", "a");
+
+        session.reply(session.request().getCorrelation(), Result.newBuilder().setError(FakeNode.FULL));
+
+        assertThat(done(lookup).known()).isTrue();
+    }
+
+    @Test
+    void lookupAcceptsNoLongResultInTheSession() {
+        var unused = lookup("payments", "a");
+
+        assertThat(session.request().getMaxResultBytes()).isEqualTo(1 << 20);
+    }
+
+    @Test
     void aRefusalIsFinal() {
         CompletableFuture<LookupResult> lookup = lookup("payments", "a");
         session.refuse(session.request(), Reason.REASON_INVALID);

@@ -13,6 +13,7 @@ import dev.muster.server.rpc.service.Reads;
 import dev.muster.server.rpc.service.Unary;
 import dev.muster.server.rpc.session.SessionService.Dependencies;
 import dev.muster.v1.ReadOptions;
+import dev.muster.v1.Reason;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
 import java.util.ArrayList;
@@ -44,10 +45,19 @@ final class SessionReadBatch {
     void lookup(Request request) {
         reads.check(request.getLookup());
         check(request, request.getLookup().hasAt());
-        add(
-                request,
-                request.getLookup().getRead(),
-                () -> encode(reads.answer(request.getLookup(), caller).in(Result.LOOKUP_FIELD_NUMBER)));
+        add(request, request.getLookup().getRead(), () -> encode(lookupResult(request)));
+    }
+
+    private Payload lookupResult(Request request) {
+        Payload result = reads.answer(request.getLookup(), caller).in(Result.LOOKUP_FIELD_NUMBER);
+        long max = Integer.toUnsignedLong(request.getMaxResultBytes());
+        if (max != 0 && result.size() > max) {
+            throw ReplicaException.of(
+                    Reason.REASON_UNAVAILABLE,
+                    "the result has " + result.size() + " bytes (expected: at most max_result_bytes, " + max
+                            + "); use a separate call");
+        }
+        return result;
     }
 
     /** Refuses only this read if there is no memory for it. Otherwise the frame would end the stream. */
