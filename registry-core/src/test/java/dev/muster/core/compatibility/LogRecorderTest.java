@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,8 +35,8 @@ import org.junit.jupiter.api.Test;
  * </pre>
  *
  * <p>FOLDER is {@code src/test/resources/compatibility/RELEASE}, relative to the folder of this module, or an absolute
- * path. It gets one folder for each feature level. Existing logs are not overwritten. Without FOLDER the tests only
- * check that the logs cover everything.
+ * path. It gets one folder for each feature level. A level is frozen, so a log that a release has
+ * recorded at that level is not recorded again. Without FOLDER the tests only check that the logs cover everything.
  */
 @Tag("long")
 final class LogRecorderTest {
@@ -55,11 +56,13 @@ final class LogRecorderTest {
     /** Null if nothing is recorded. */
     private static final @Nullable String FOLDER = System.getProperty("muster.compatibility.record");
 
-    private static final int RANDOM_LOGS_PER_LEVEL = 10;
+    private static final int RANDOM_LOGS_PER_LEVEL = 6;
+    private static final int LAST_LEVEL_WITH_JAVA_CONSTANTS = 5;
 
     private final Set<OpCase> operations = EnumSet.noneOf(OpCase.class);
     private final Set<Reason> reasons = EnumSet.noneOf(Reason.class);
     private final Set<EventType> events = EnumSet.noneOf(EventType.class);
+    private final Set<EventType> typesWithJavaConstants = EnumSet.noneOf(EventType.class);
 
     @Test
     void logsContainEveryOperationReasonAndEventType() throws IOException, MalformedEntryException {
@@ -70,9 +73,9 @@ final class LogRecorderTest {
                 source.getValue().record(recorder);
                 RecordedLog log = recorder.log();
                 for (Entry entry : log.entries()) {
-                    inspect(entry);
+                    inspect(entry, level);
                 }
-                if (FOLDER != null) {
+                if (isToRecord(level, source.getKey() + RecordedLog.SUFFIX)) {
                     log.write(file(level, source.getKey() + RecordedLog.SUFFIX));
                 }
             }
@@ -90,10 +93,19 @@ final class LogRecorderTest {
             for (int seed = 0; seed < (FOLDER == null ? 1 : RANDOM_LOGS_PER_LEVEL); seed++) {
                 RecordedOutcomes outcomes = RandomOutcomes.record(level, seed);
                 assertThat(Set.copyOf(outcomes.checksums())).hasSizeGreaterThan(1_000);
-                if (FOLDER != null) {
+                if (isToRecord(level, "random-" + seed + RecordedOutcomes.SUFFIX)) {
                     outcomes.write(file(level, "random-" + seed + RecordedOutcomes.SUFFIX));
                 }
             }
+        }
+    }
+
+    private static boolean isToRecord(int featureLevel, String name) throws IOException {
+        if (FOLDER == null) {
+            return false;
+        }
+        try (Stream<Path> releases = Files.list(RecordedLogTest.RELEASES)) {
+            return releases.noneMatch(release -> Files.exists(release.resolve(Path.of("level-" + featureLevel, name))));
         }
     }
 
@@ -102,7 +114,7 @@ final class LogRecorderTest {
                 .resolve(name);
     }
 
-    private void inspect(Entry entry) throws IOException, MalformedEntryException {
+    private void inspect(Entry entry, int featureLevel) throws IOException, MalformedEntryException {
         for (Command command : EntryCodec.decode(
                 RecordedLog.CLUSTER_ID, RecordedLog.GROUP_ID, entry.encoded().asReadOnlyByteBuffer())) {
             operations.add(command.getOpCase());
@@ -112,8 +124,16 @@ final class LogRecorderTest {
             if (result.hasError()) {
                 reasons.add(result.getError().getReason());
             }
-            for (ByteString event : step.events()) {
-                events.add(Event.parseFrom(event).getType());
+            for (ByteString encoded : step.events()) {
+                Event event = Event.parseFrom(encoded);
+                events.add(event.getType());
+                if (featureLevel <= LAST_LEVEL_WITH_JAVA_CONSTANTS) {
+                    typesWithJavaConstants.add(event.getType());
+                } else if (!typesWithJavaConstants.contains(event.getType())) {
+                    assertThat("EVENT_TYPE_" + event.getKind())
+                            .as("clients read the name of a new type from the kind")
+                            .isEqualTo(event.getType().name());
+                }
             }
         }
     }

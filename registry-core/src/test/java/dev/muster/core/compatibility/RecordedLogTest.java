@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestFactory;
  * the logs of the next release.
  */
 final class RecordedLogTest {
-    private static final Path RELEASES = Path.of("src", "test", "resources", "compatibility");
+    static final Path RELEASES = Path.of("src", "test", "resources", "compatibility");
 
     /** The random commands of all seeds but the first, and the logs of a full registry. */
     private static final Predicate<String> COSTLY =
