@@ -15,8 +15,11 @@ import dev.muster.response.Body;
 import dev.muster.v1.Reason;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets clients of Consul register themselves. They expect an agent on each host, at which an id is unique. Here the address of the
@@ -26,11 +29,13 @@ import java.util.function.Function;
  * is refused, because nothing would notice its end.
  */
 public final class AgentBridge implements HttpBridge {
+    private static final Logger LOG = LoggerFactory.getLogger(AgentBridge.class);
     private static final int METHOD_NOT_ALLOWED = 405;
 
     private final Options options;
     private final HttpBridge reads;
     private final AgentIndex index = new AgentIndex();
+    private final SpellingWarnings spelling = new SpellingWarnings(LOG::warn);
 
     /**
      * The settings of a node.
@@ -76,11 +81,7 @@ public final class AgentBridge implements HttpBridge {
         AgentWrites writes = new AgentWrites(agent, request::isAbandoned);
         String path = request.path();
         return switch (call) {
-            case REGISTER ->
-                written(writes.register(PostedService.of(
-                        Fields.parse(request.body()),
-                        agent.address(),
-                        request.parameter("ns").orElse(""))));
+            case REGISTER -> written(register(request, agent, writes));
             case DEREGISTER -> written(writes.deregister(call.id(path)));
             case MAINTENANCE -> written(writes.maintain(call.id(path), enable(request)));
             case PASS -> written(writes.heartbeat(call.id(path), CheckStatus.PASSING));
@@ -97,6 +98,15 @@ public final class AgentBridge implements HttpBridge {
                         state -> Body.of(AgentForms.service(agent.service(state, call.id(path)), options.datacenter())
                                 .toString()));
         };
+    }
+
+    private CompletableFuture<?> register(BridgeRequest request, Agent agent, AgentWrites writes) {
+        Fields posted = Fields.parse(request.body());
+        PostedService service = PostedService.of(
+                posted, agent.address(), request.parameter("ns").orElse(""));
+        String name = service.instance().getKey().getService();
+        Optional<String> misspelling = PostedService.misspelling(posted);
+        return writes.register(service).thenRun(() -> misspelling.ifPresent(text -> spelling.warn(name, text)));
     }
 
     @Override

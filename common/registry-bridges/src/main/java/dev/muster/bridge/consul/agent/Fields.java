@@ -11,7 +11,6 @@ import com.google.gson.stream.JsonReader;
 import dev.muster.config.DurationText;
 import dev.muster.config.Spelling;
 import dev.muster.core.Rejection;
-import dev.muster.v1.Reason;
 import java.io.StringReader;
 import java.time.Duration;
 import java.util.List;
@@ -47,12 +46,11 @@ record Fields(String path, JsonObject object) {
     }
 
     /**
-     * Refuses a field with a value whose name is close to that of a missing one, because a default would silently count instead. Consul
-     * refuses all fields that it does not know; those of its later releases have to pass here.
+     * Describes the first field with a value whose name is close to that of a missing one.
      *
      * @param known the fields that Consul has in this object
      */
-    Fields refuseMisspellings(List<String> known) {
+    Optional<String> misspelling(List<String> known) {
         List<String> plain = known.stream().map(Fields::plain).toList();
         for (String given : object.keySet()) {
             String name = plain(given);
@@ -62,10 +60,10 @@ record Fields(String path, JsonObject object) {
             String nearest = Spelling.nearest(name, plain);
             String meant = known.get(plain.indexOf(nearest));
             if (3 * Spelling.distance(name, nearest) <= name.length() && has(name) && !has(meant)) {
-                throw Rejection.of(Reason.REASON_INVALID, path + given + ": unknown (did you mean " + meant + "?)");
+                return Optional.of(Rejection.quote(path + given) + " is ignored (did you mean " + meant + "?)");
             }
         }
-        return this;
+        return Optional.empty();
     }
 
     private static String plain(String name) {

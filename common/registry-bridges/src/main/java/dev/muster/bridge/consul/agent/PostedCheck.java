@@ -35,7 +35,7 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
     private static final List<String> OTHER_KINDS = List.of(
             "HTTP", "TCP", "UDP", "GRPC", "H2PING", "Args", "ScriptArgs", "OSService", "AliasService", "AliasNode");
 
-    private static final List<String> FIELDS = Stream.concat(
+    static final List<String> FIELDS = Stream.concat(
                     OTHER_KINDS.stream(),
                     Stream.of(
                             TTL,
@@ -72,12 +72,12 @@ record PostedCheck(ConsulEntry.Check check, int removalMillis, Optional<PostedPr
 
     /** Reads the checks of the service with this id and this endpoint. */
     static PostedCheck of(Fields service, String serviceId, Endpoint main) {
-        Fields single = service.object("Check").refuseMisspellings(FIELDS);
+        Fields single = service.object("Check");
         List<Fields> checks = Stream.concat(
                         Stream.of(single)
                                 .filter(check ->
                                         hasTtl(check) || !kinds(List.of(check)).isEmpty()),
-                        service.objects("Checks").stream().map(check -> check.refuseMisspellings(FIELDS)))
+                        service.objects("Checks").stream())
                 .toList();
         if (checks.stream().noneMatch(PostedCheck::hasTtl)) {
             return probed(checks, serviceId, main);

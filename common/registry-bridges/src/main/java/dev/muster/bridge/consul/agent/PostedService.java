@@ -17,8 +17,10 @@ import dev.muster.v1.Endpoint;
 import dev.muster.v1.Instance;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Status;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The registration that a client sends, converted for this registry. Immutable.
@@ -52,7 +54,33 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
 
     /** Reads a registration. {@code namespace} counts unless the body names one; empty means the default. */
     static PostedService of(Fields posted, String agent, String namespace) {
-        refuseServiceMesh(posted.refuseMisspellings(FIELDS));
+        try {
+            return read(posted, agent, namespace);
+        } catch (Rejection refusal) {
+            throw misspelling(posted)
+                    .map(hint -> Rejection.of(refusal.reason(), refusal.error().getMessage() + "; " + hint))
+                    .orElse(refusal);
+        }
+    }
+
+    /** Describes the first field of a registration that is probably misspelt, so that a default counts instead. */
+    static Optional<String> misspelling(Fields posted) {
+        return posted.misspelling(FIELDS)
+                .or(() -> posted.object("Check").misspelling(PostedCheck.FIELDS))
+                .or(() -> misspelling(posted.objects("Checks"), PostedCheck.FIELDS))
+                .or(() -> posted.object("Weights").misspelling(List.of("Passing", "Warning")))
+                .or(() ->
+                        misspelling(posted.object("TaggedAddresses").asObjects().values(), List.of("Address", "Port")));
+    }
+
+    private static Optional<String> misspelling(Collection<Fields> objects, List<String> known) {
+        return objects.stream()
+                .flatMap(object -> object.misspelling(known).stream())
+                .findFirst();
+    }
+
+    private static PostedService read(Fields posted, String agent, String namespace) {
+        refuseServiceMesh(posted);
         String service = posted.text("Name").orElseThrow(() -> Rejection.invalid("Name", "", "the name of a service"));
         String id = posted.text("ID").orElse(service);
         InstanceName name = new InstanceName(
@@ -66,7 +94,6 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
                 .setZone(metadata.getOrDefault("zone", ""))
                 .setVersion(metadata.getOrDefault("version", ""))
                 .setWeight(posted.object("Weights")
-                        .refuseMisspellings(List.of("Passing", "Warning"))
                         .number("Passing", Limits.MAX_WEIGHT)
                         .orElse(Limits.DEFAULT_WEIGHT))
                 .putAllMetadata(metadata);
@@ -141,7 +168,6 @@ record PostedService(Instance instance, ConsulEntry entry, int removalMillis) {
 
     private static Map<String, ConsulEntry.Address> addresses(Fields posted) {
         Map<String, Fields> addresses = posted.object("TaggedAddresses").asObjects();
-        addresses.values().forEach(address -> address.refuseMisspellings(List.of("Address", "Port")));
         return Maps.transformValues(
                 addresses,
                 address -> new ConsulEntry.Address(

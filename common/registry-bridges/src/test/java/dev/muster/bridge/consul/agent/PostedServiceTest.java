@@ -82,11 +82,7 @@ final class PostedServiceTest {
             'Check':{'GRPC':'h:80'}                               | the Address of the service, 10.0.0.5
             'Check':{'HTTP':'http://localhost/'}                  | the Address of the service, 10.0.0.5
             'Check':{'HTTP':'http://localhost:80/a@b'}            | the Address of the service, 10.0.0.5
-            'Adress':'10.0.0.9'                                   | did you mean Address?
-            'Check':{'TTL':'5s','DeregisterCriticalAfter':'5m'}   | did you mean DeregisterCriticalServiceAfter?
-            'Check':{},'Checks':[{'TTL':'5s','check_ids':'a'}]    | did you mean CheckID?
-            'Weights':{'Pasing':5}                                | did you mean Passing?
-            'TaggedAddresses':{'wan':{'Adderss':'h'}}             | did you mean Address?
+            'Port':null,'Portt':80                                | did you mean Port?
             'Check':{'TCP':'10.0.0.5'}                            | a port at
             'Check':{'TCP':'10.0.0.5:65536'}                      | a port at
             'Check':{'HTTP':'10.0.0.5/health'}                    | a URL with
@@ -160,6 +156,23 @@ final class PostedServiceTest {
                 .register(RegisterRequest.newBuilder()
                         .setInstance(service.instance())
                         .build()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'Adress':'10.0.0.9'                                   | did you mean Address?
+            'Check':{'TTL':'5s','DeregisterCriticalAfter':'5m'}   | did you mean DeregisterCriticalServiceAfter?
+            'Check':{},'Checks':[{'TTL':'5s','check_ids':'a'}]    | did you mean CheckID?
+            'Weights':{'Pasing':5}                                | did you mean Passing?
+            'TaggedAddresses':{'wan':{'Adderss':'h'}}             | did you mean Address?
+            """)
+    void misspeltFieldIsIgnoredAndNamed(String field, String hint) {
+        String json = "{'Name':'orders','Port':80,'Check':{'TTL':'30s'}," + field + "}";
+
+        assertThat(read(json).instance().getEndpoints(0).getHost()).isEqualTo("10.0.0.5");
+        assertThat(PostedService.misspelling(Fields.parse(json.replace('\'', '"')))
+                        .orElseThrow())
+                .contains(hint);
     }
 
     private static PostedService read(String json) {
