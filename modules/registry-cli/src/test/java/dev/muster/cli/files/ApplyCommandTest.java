@@ -217,6 +217,38 @@ final class ApplyCommandTest {
         assertThat(listed()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        ".git/COMMIT_EDITMSG, instances: add db, 0",
+        "README.md, instances: [], 0",
+        "notes/example.md, instances: [], 0",
+        ".gitignore, *.bak, 0",
+        ".github/workflows/apply.yml, on: push, 0",
+        "Makefile, muster apply, 0",
+        "pay.yaml.asc, encrypted, 4",
+        "old/2025/pay, instances: [], 4",
+        "pay.zip, PK\0PK, 4"
+    })
+    void onlyAnEntryThatMayDeclareInstancesStopsAPrune(String name, String content, int exitCode) throws IOException {
+        declare(item("a", ""));
+        write(owner);
+        Files.createDirectories(folder.resolve(name).getParent());
+        Files.writeString(folder.resolve(name), content);
+
+        assertThat(apply(folder, "--prune").exitCode()).isEqualTo(exitCode);
+        assertThat(listed()).hasSize(exitCode == 0 ? 0 : 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "."})
+    void entryThatCannotBeExaminedStopsAPrune(String target) throws IOException {
+        declare(item("a", ""));
+        write(owner);
+        Files.createSymbolicLink(Files.createDirectory(folder.resolve("old")).resolve("link"), Path.of(target));
+
+        assertThat(apply(folder, "--prune").exitCode()).isEqualTo(4);
+    }
+
     @Test
     void bookkeepingOfAMountedConfigMapIsNoSkippedEntry() throws IOException {
         declare(item("a", ""));

@@ -36,9 +36,6 @@ public final class InstanceFiles {
     private static final Pattern FILE_NAME =
             Pattern.compile("[^.].*\\.(ya?ml|json)(\\.txt)?", Pattern.CASE_INSENSITIVE);
 
-    /** Kubernetes keeps the files of a mounted ConfigMap in such entries, and has a link for each file beside them. */
-    private static final String VOLUME_BOOKKEEPING = "..";
-
     private final String callersNamespace;
     private final Set<Owner> owners = new HashSet<>();
     private final List<Declaration> declarations = new ArrayList<>();
@@ -105,11 +102,11 @@ public final class InstanceFiles {
                 .toList();
     }
 
-    /** Returns one line for each entry of a folder that was not read, unless it was added by itself. */
+    /** Returns one line for each entry of a folder that may declare instances, but was not read. */
     public List<String> skipped() {
         return passedOver.stream()
                 .filter(entry -> !visited.contains(identity(entry)))
-                .filter(entry -> !String.valueOf(entry.getFileName()).startsWith(VOLUME_BOOKKEEPING))
+                .filter(SkippedEntries::mayDeclareInstances)
                 .map(entry -> "skipped " + entry + ": " + reasonToSkip(entry))
                 .distinct()
                 .toList();
