@@ -2,7 +2,6 @@
 package dev.muster.server.tls;
 
 import dev.muster.config.node.TlsEngine;
-import dev.muster.tls.CertificateNames;
 import dev.muster.tls.TlsCredentials;
 import io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.interfaces.ECPublicKey;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -20,7 +18,8 @@ import java.util.stream.Stream;
  * Decides whether BoringSSL answers the handshakes of clients, for which it needs a fraction of the processor time of the JDK. Stateless.
  *
  * <p>BoringSSL does not ask for certificates with keys of Ed25519 or P-521, and Netty cannot change that. A node does not know the keys
- * of its clients in advance, unless {@code muster tls} issues them. So other authorities need the consent of the operator.
+ * of its clients in advance: another tool can sign any key, also with the authority of {@code muster tls}. So BoringSSL
+ * needs the consent of the operator.
  */
 final class NativeTls {
 
@@ -33,10 +32,9 @@ final class NativeTls {
         if (engine == TlsEngine.JDK) {
             return Optional.of("tls.engine is jdk");
         }
-        if (engine == TlsEngine.AUTO && !trustsOnlyOwnAuthorities(credentials)) {
-            return Optional.of(
-                    "tls.ca has an authority that 'muster tls' has not made; if all clients have keys of RSA, P-256 or P-384,"
-                            + " tls.engine=native makes handshakes faster");
+        if (engine == TlsEngine.AUTO) {
+            return Optional.of("tls.engine is auto; if all clients have keys of RSA, P-256 or P-384,"
+                    + " tls.engine=native makes handshakes faster");
         }
         if (!isSupported(credentials.chain().get(0).getPublicKey())) {
             return Optional.of("the key of this node is not of RSA, P-256 or P-384");
@@ -48,12 +46,6 @@ final class NativeTls {
                 ? Optional.empty()
                 : Optional.of(
                         "BoringSSL cannot be loaded (expected: Linux on x86-64 or ARM64, and a temporary folder that allows execution)");
-    }
-
-    private static boolean trustsOnlyOwnAuthorities(TlsCredentials credentials) {
-        return Arrays.stream(credentials.trust().getAcceptedIssuers())
-                .map(CertificateNames::common)
-                .allMatch(CertificateNames.OWN_AUTHORITY::equals);
     }
 
     private static boolean isSupported(PublicKey key) {

@@ -64,10 +64,10 @@ final class NativeTlsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "AUTO, Muster CA," + P256 + "," + P256 + ", true",
+        "NATIVE, Muster CA," + P256 + "," + P256 + ", true",
         "JDK, Muster CA," + P256 + ", ed25519, false",
-        "AUTO, Company," + P256 + ", ed25519, false",
-        "AUTO, Company," + P256 + "," + P521 + ", false",
+        "AUTO, Muster CA," + P256 + ", ed25519, false",
+        "AUTO, Muster CA," + P256 + "," + P521 + ", false",
         "NATIVE, Company, rsa:2048, ec -pkeyopt ec_paramgen_curve:P-384, true",
         "NATIVE, Company, ed25519," + P256 + ", false",
         "NATIVE, Company," + P521 + "," + P256 + ", false"

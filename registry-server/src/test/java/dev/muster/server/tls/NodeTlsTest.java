@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(
         value = TlsEngine.class,
-        names = {"AUTO", "JDK"})
+        names = {"NATIVE", "JDK"})
 final class NodeTlsTest {
     private static final int TIMEOUT_MILLIS = 20_000;
 

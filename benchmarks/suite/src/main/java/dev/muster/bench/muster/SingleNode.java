@@ -43,6 +43,7 @@ public final class SingleNode implements AutoCloseable {
             new TlsFolder(folder).create(subjects, Instant.now(), Duration.ofDays(30));
             command.addAll(List.of(
                     "--tls.mode=require",
+                    "--tls.engine=native",
                     "--tls.ca=" + folder.resolve("ca.pem"),
                     "--tls.cert=" + folder.resolve("n1.pem"),
                     "--tls.key=" + folder.resolve("n1-key.pem")));
