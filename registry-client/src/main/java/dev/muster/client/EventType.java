@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client;
 
-/** The type of an event. */
+/** The type of an event. This enum gets no further constants: a newer type is {@link #UNKNOWN}. */
 public enum EventType {
     /** The cluster was created. */
     CLUSTER_CREATED,
@@ -69,7 +69,7 @@ public enum EventType {
     KEEPER_LOST,
     /** A lost keeper sends keep-alives again. */
     KEEPER_BACK,
-    /** A type of a newer registry that this client does not know. */
+    /** A type that has no constant here; {@link RegistryEvent#kind()} contains its name. */
     UNKNOWN,
     /** Somebody knows that an instance is lost, so it no longer counts as a loss. */
     LOSS_ACKNOWLEDGED,

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param revision the revision of the change that caused the event; all events of one change share it
  * @param time when it happened, according to the registry's clock, which never goes back
  * @param type what happened
- * @param kind for an event of type {@link EventType#CLIENT}, the kind that the client chose; otherwise empty
+ * @param kind for an event of type {@link EventType#CLIENT}, the kind that the client chose; for
+ *     {@link EventType#UNKNOWN}, the name of the type in the schema, without {@code EVENT_TYPE_}; otherwise empty
  * @param cause an explanation for people; for a client event, the text that the client gave
  * @param actor who caused it: the address of the caller, with its principal if it has one ({@code alice@10.0.0.5}), or the node for an
  *     action of the registry itself

@@ -47,12 +47,13 @@ public final class EventMapper {
     private EventMapper() {}
 
     static RegistryEvent event(Event event) {
+        EventType type = BY_NAME.getOrDefault(event.getType().name(), EventType.UNKNOWN);
         return new RegistryEvent(
                 event.getSequence(),
                 event.getRevision(),
                 Instant.ofEpochMilli(event.getTimeMillis()),
-                BY_NAME.getOrDefault(event.getType().name(), EventType.UNKNOWN),
-                event.getKind(),
+                type,
+                type == EventType.UNKNOWN ? typeName(event) : event.getKind(),
                 event.getCause(),
                 event.getActor(),
                 event.hasKey() ? Optional.of(key(event.getKey())) : Optional.empty(),
@@ -65,6 +66,16 @@ public final class EventMapper {
                 event.getTerm(),
                 event.hasPair() ? Optional.of(pair(event.getPair())) : Optional.empty(),
                 event.hasFailover() ? Optional.of(failover(event.getFailover())) : Optional.empty());
+    }
+
+    /** Nodes send the name of a type that is newer than {@link EventType}, because this schema may lack the type. */
+    private static String typeName(Event event) {
+        if (!event.getKind().isEmpty()) {
+            return event.getKind();
+        }
+        return event.getType() == dev.muster.v1.EventType.UNRECOGNIZED
+                ? Integer.toString(event.getTypeValue())
+                : event.getType().name().substring(PREFIX.length());
     }
 
     public static Explanations explanations(ExplainResponse response) {

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.util.Arrays;
 import java.util.Optional;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -132,11 +133,12 @@ public final class ErrorMapper {
         return reason == Reason.REASON_UNKNOWN_OUTCOME ? Fate.UNKNOWN : Fate.NOT_APPLIED;
     }
 
-    /** Each reason of the schema has a constant of the same name. */
+    /** The public enum cannot grow, so a reason without a constant of the same name is {@code INTERNAL}. */
     static MusterException.Reason reason(Reason reason) {
-        return reason == Reason.REASON_UNSPECIFIED || reason == Reason.UNRECOGNIZED
-                ? MusterException.Reason.INTERNAL
-                : MusterException.Reason.valueOf(reason.name().substring("REASON_".length()));
+        return Arrays.stream(MusterException.Reason.values())
+                .filter(known -> reason.name().equals("REASON_" + known))
+                .findFirst()
+                .orElse(MusterException.Reason.INTERNAL);
     }
 
     private static Reason reason(Status.Code code) {

@@ -154,13 +154,16 @@ class EventLogTest {
     }
 
     @Test
-    void everyEventTypeIsKnown() {
+    void everyEventTypeHasItsNameInTheTypeOrInTheKind() {
         for (dev.muster.v1.EventType type : dev.muster.v1.EventType.values()) {
             if (type != dev.muster.v1.EventType.UNRECOGNIZED
                     && type != dev.muster.v1.EventType.EVENT_TYPE_UNSPECIFIED) {
                 RegistryEvent event =
                         EventMapper.event(Event.newBuilder().setType(type).build());
-                assertThat("EVENT_TYPE_" + event.type()).isEqualTo(type.name());
+                String name = event.type() == EventType.UNKNOWN
+                        ? event.kind()
+                        : event.type().name();
+                assertThat("EVENT_TYPE_" + name).isEqualTo(type.name());
             }
         }
     }
