@@ -70,7 +70,6 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <ratis.version>3.3.0</ratis.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- The newest plugin with a complete set of executables on Maven Central. -->
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
@@ -285,11 +284,6 @@
         <groupId>dev.muster</groupId>
         <artifactId>registry-deploy</artifactId>
         <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-server</artifactId>
-        <version>${ratis.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>

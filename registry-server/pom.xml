@@ -14,6 +14,8 @@
 
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <!-- In this file, because the gate runs the suites for Raft when this file changes. -->
+    <ratis.version>3.3.0</ratis.version>
   </properties>
 
   <dependencies>
@@ -92,6 +94,7 @@
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
+      <version>${ratis.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -16,6 +16,7 @@ final class ProjectPlanTest {
             new Checkout(Path.of("../..").toAbsolutePath().normalize());
     private static final List<String> FILES = PROJECT.files();
     private static final List<Suite> SUITES = PROJECT.suites();
+    private static final List<String> RAFT_SUITES = List.of("upgrade", "nodes", "network", "disk-faults");
 
     @Test
     void changeOfAFileInThePathsOfASuitePlansItOrNamesItAsLeftOut() {
@@ -36,9 +37,25 @@ final class ProjectPlanTest {
     }
 
     @Test
-    void changeOfTheReplicaPlansDiskFaultsAndUpgrade() {
+    void changeOfTheReplicaPlansTheSuitesForRaft() {
         assertThat(chosen("registry-server/src/main/java/dev/muster/server/raft/RaftReplica.java"))
-                .contains("disk-faults", "upgrade");
+                .containsAll(RAFT_SUITES);
+    }
+
+    @Test
+    void changeOfTheVersionOfRatisPlansTheSuitesForRaft() {
+        assertThat(FILES)
+                .filteredOn(
+                        file -> file.endsWith("pom.xml") && PROJECT.read(file).contains("<ratis.version>"))
+                .singleElement()
+                .satisfies(file -> assertThat(chosen(file)).containsAll(RAFT_SUITES));
+    }
+
+    @Test
+    void noOtherChangeDisplacesTheSuitesForRaft() {
+        assertThat(Plan.of(SUITES, FILES, FILES).chosen())
+                .extracting(Suite::name)
+                .containsAll(RAFT_SUITES);
     }
 
     @Test

@@ -20,17 +20,30 @@ public final class EarlierRelease {
     private EarlierRelease() {}
 
     /**
-     * Returns the versions of 0.3.0 and of the previous release. 0.3.0 is the last release with feature level 3: it has the old
-     * protocol for locks, and knows neither checks nor sites.
+     * Returns the versions from 0.3.0 on, the oldest first. The property {@code upgrade.from} selects the
+     * {@code previous} release or the {@code older} ones. 0.3.0 is the last release with feature level 3: it has the
+     * old protocol for locks, and knows neither checks nor sites.
      */
     static List<String> versions() throws IOException {
-        List<String> lines = Files.readAllLines(Path.of("releases.txt"));
-        return List.of("0.3.0", lines.get(lines.size() - 1).split(" ", -1)[0]);
+        List<String> all = Files.readAllLines(Path.of("releases.txt")).stream()
+                .map(line -> line.split(" ", -1)[0])
+                .dropWhile(version -> !version.equals("0.3.0"))
+                .toList();
+        String selection = System.getProperty("upgrade.from", "all");
+        return switch (selection) {
+            case "all" -> all;
+            case "previous" -> all.subList(all.size() - 1, all.size());
+            case "older" -> all.subList(0, all.size() - 1);
+            default ->
+                throw new IllegalArgumentException(
+                        "upgrade.from: " + selection + " (expected: all, previous or older)");
+        };
     }
 
-    /** Returns the previous release. Skips the test if the git history does not contain it. */
-    static Release previous() throws IOException, InterruptedException {
-        return build(SCRIPT);
+    /** Returns the newest of the {@link #versions}. Skips the test if the git history does not contain it. */
+    static Release newest() throws IOException, InterruptedException {
+        List<String> versions = versions();
+        return named(versions.get(versions.size() - 1));
     }
 
     /** Returns the first release, 0.1.0. Skips the test if the git history does not contain it. */

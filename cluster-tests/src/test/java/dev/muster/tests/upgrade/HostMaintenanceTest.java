@@ -88,7 +88,7 @@ final class HostMaintenanceTest {
 
     @Test
     void noReaderServesItsInstancesUntilTheEndWhateverIsRestarted() throws Exception {
-        previous = EarlierRelease.previous();
+        previous = EarlierRelease.newest();
         cluster = TestCluster.named("host-maintenance")
                 .setting("eureka=on")
                 .setting("consul=on")

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Views, holders and waiters of 0.3.0, of the previous release and of this one, at a cluster that is restored at feature level 4. */
+/** Views, holders and waiters of earlier releases and of this one, at a cluster that is restored. */
 @Tag("upgrade")
 @ExtendWith(ProcessLock.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -111,7 +111,12 @@ final class RestoredTwiceTest {
 
     /** Clients of 0.3.0 hold locks without the lock service. */
     private static List<Release> releases() throws IOException, InterruptedException {
-        return List.of(EarlierRelease.named("0.3.0"), EarlierRelease.previous(), Release.current());
+        List<Release> releases = new ArrayList<>();
+        for (String version : EarlierRelease.versions()) {
+            releases.add(EarlierRelease.named(version));
+        }
+        releases.add(Release.current());
+        return releases;
     }
 
     /** The ttl is so long that only the restore can end these locks. */

@@ -49,7 +49,7 @@ final class RolledBackFilesTest {
     @BeforeEach
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void upgrade() throws IOException, InterruptedException {
-        previous = EarlierRelease.previous();
+        previous = EarlierRelease.newest();
         cluster = TestCluster.named("rolled-back-files")
                 .nodes(1)
                 .release(previous)

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A rolling upgrade from an earlier release, a rollback, and a finished upgrade, under the load of clients of both
- * releases. From 0.3.0, the upgrade also raises the feature level.
+ * releases. From a release with a lower feature level, the upgrade also raises the level.
  */
 @Tag("upgrade")
 @ExtendWith(ProcessLock.class)
