@@ -212,6 +212,18 @@ record_outputs() {
   end KILL "$node"
 }
 
+# The results of command lines, in each format for scripts at an empty node.
+record_command_lines() {
+  local format
+  for format in simple json; do
+    mkdir -p "$work/$format/files"
+    start_node "$format/data"
+    run CommandScript "$format" "$endpoint" "$work/$format/files" "$recording/command-lines.txt" \
+      "$into/command-lines-$format.txt"
+    end KILL "$node"
+  done
+}
+
 # A node that was founded with TLS, so that access is restricted, and a token for it. It has a snapshot.
 record_restricted_node() {
   local tls=$work/tls
@@ -269,6 +281,7 @@ record_services() {
   apply_and_check "$services"
   mirror_another_site
   take_locks "$services"
+  start_maintenance
   run ConsulRegistrations "127.0.0.1:$((port + 2))" >"$into/consul.json"
   answers services node-services <<'END'
 services get billing-db --all --namespace storage
@@ -282,6 +295,9 @@ explain orders
 services get mirror --all --namespace muster
 services get mirror.failover --all --namespace muster
 locks ls
+maintenance ls
+services get cache --all
+services get queue --all
 END
   end KILL "$node"
   pack services node-services
@@ -323,6 +339,21 @@ take_locks() {
   call_lock kept/renew "{$handle, \"keepMillis\": 3600000}" >/dev/null
   call_lock revoked/acquire "{$hour}" >/dev/null
   muster locks revoke revoked
+}
+
+# Leaves a quota, the overrides of an operator, and maintenance of each scope, partly in a snapshot.
+start_maintenance() {
+  muster quota set 32MiB
+  start services register cache/c1 --endpoint tcp://10.3.0.1:6379 --hold --ttl 1h
+  local process=$!
+  await muster services update cache/c1 --status draining --weight 7 --metadata note=slow
+  end KILL "$process"
+  muster services register cache/c2 --endpoint tcp://10.3.0.2:6379
+  muster services register queue/q1 --endpoint tcp://10.3.0.3:5672
+  muster maintenance start --host 10.3.0.2 --reason kernel --yes
+  muster maintenance start --instance cache/c1 --reason disk --yes
+  muster snapshot take
+  muster maintenance start --service queue --reason migration --yes
 }
 
 call_lock() {
@@ -414,6 +445,7 @@ record_killed_node
 record_followed_backup
 record_stopped_node
 record_outputs
+record_command_lines
 record_keeper
 record_restricted_node
 record_edges

@@ -28,7 +28,10 @@ final class JsonFieldNames {
         }
     }
 
-    private static String type(JsonPrimitive value) {
-        return value.isString() ? "string" : value.isNumber() ? "number" : "boolean";
+    static String type(JsonElement element) {
+        if (element instanceof JsonPrimitive value) {
+            return value.isString() ? "string" : value.isNumber() ? "number" : "boolean";
+        }
+        return element.isJsonArray() ? "array" : element.isJsonObject() ? "object" : "null";
     }
 }

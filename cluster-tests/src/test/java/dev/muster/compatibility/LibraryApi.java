@@ -18,7 +18,7 @@ import java.util.spi.ToolProvider;
  * class path. Signatures are erased.
  */
 final class LibraryApi {
-    private static final List<String> LIBRARIES = List.of(
+    static final List<String> LIBRARIES = List.of(
             "muster-grpc",
             "muster-shedlock",
             "muster-spring-boot-starter",
@@ -30,7 +30,7 @@ final class LibraryApi {
     private static final Pattern WITHOUT_MEANING =
             Pattern.compile("\\b(public|protected|final|abstract|synchronized|default|native) | throws .*|;$");
     private static final Pattern METHOD_OF_OBJECT = Pattern.compile(".* (equals|hashCode|toString)\\(.*");
-    /** Constructors and methods that only Spring calls, so that a new property can be a new parameter. */
+    /** Constructors and methods that only Spring calls. */
     private static final Pattern CALLED_BY_SPRING =
             Pattern.compile("dev\\.muster\\.spring\\.(\\S*AutoConfiguration \\S+ \\w+\\(.*|\\S+ [\\w.$]+\\(.*)");
 

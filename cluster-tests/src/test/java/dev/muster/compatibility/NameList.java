@@ -4,6 +4,7 @@ package dev.muster.compatibility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -18,7 +19,15 @@ import java.util.function.Supplier;
  * @param rule tells a developer who removed a name what to do
  */
 record NameList(String file, Supplier<Set<String>> names, BiPredicate<String, Set<String>> kept, String rule) {
+    static final NameList SHAPES = new NameList(
+            "shapes.txt",
+            Shapes::names,
+            NameList::contains,
+            "An addition breaks switches, record patterns, implementations or scripts. Put new data into a new type,"
+                    + " an overload, a default method or a JSON field.");
+
     static final List<NameList> ALL = List.of(
+            SHAPES,
             new NameList(
                     "api.txt",
                     PublicApi::names,
@@ -43,7 +52,7 @@ record NameList(String file, Supplier<Set<String>> names, BiPredicate<String, Se
                     "columns.txt",
                     TableColumns::names,
                     TableColumns::isKept,
-                    "Scripts cut columns by position. Keep these columns in this order, and append new ones."),
+                    "Scripts cut columns by position. Keep these columns in this order."),
             new NameList(
                     "report-fields.txt",
                     ReportFields::names,
@@ -109,7 +118,10 @@ record NameList(String file, Supplier<Set<String>> names, BiPredicate<String, Se
 
     /** Returns the recorded names that the current release lacks, each with the rule that it breaks. */
     List<String> broken(List<String> recorded) {
-        Set<String> now = names.get();
+        return broken(recorded, names.get());
+    }
+
+    List<String> broken(Collection<String> recorded, Set<String> now) {
         return recorded.stream()
                 .filter(name -> !kept.test(name, now))
                 .map(name -> name + "\n    was removed or changed. " + rule)

@@ -29,11 +29,16 @@ final class PublicApi {
         Set<String> names = new TreeSet<>();
         Stream.concat(
                         ClassFiles.classes(MusterClient.class, "dev.muster.client.").stream()
-                                .filter(type -> !type.getName().startsWith("dev.muster.client.internal.")),
+                                .filter(type -> contains(type.getName())),
                         Stream.of(MusterTestServer.class))
                 .filter(PublicApi::isVisible)
                 .forEach(type -> add(names, type));
         return names;
+    }
+
+    /** Whether a class of the client is in a public package. */
+    static boolean contains(String type) {
+        return type.startsWith("dev.muster.client.") && !type.startsWith("dev.muster.client.internal.");
     }
 
     private static void add(Set<String> names, Class<?> type) {
