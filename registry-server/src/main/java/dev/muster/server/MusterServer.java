@@ -215,6 +215,7 @@ public final class MusterServer implements AutoCloseable {
         reports.add("started version " + Version.CURRENT + " with storage id " + identity.storageId() + " after "
                 + (folder.cleanlyClosed() ? "an orderly stop" : "a first start or a crash"));
         started.repairs().forEach(reports::add);
+        started.reportDamageTo(reports::add);
     }
 
     /** Only the leader warns, so that the status of a cluster has each warning once. */

@@ -83,9 +83,20 @@ public final class BackupFolder implements AutoCloseable {
         if (frame.getBaseEnds() && currentDraft != null) {
             startLog(frame, currentDraft);
         } else if (frame.getEntriesCount() > 0 && log != null) {
+            requireIntact(frame);
             log.append(frame);
             revision = frame.getEntries(frame.getEntriesCount() - 1).getRevision();
             token = frame.getResumeToken().toByteArray();
+        }
+    }
+
+    /** A stored entry that is damaged would make the whole backup unreadable. */
+    private void requireIntact(FollowBackupResponse frame) throws IOException {
+        for (FollowedEntry entry : frame.getEntriesList()) {
+            if (!EntryCodec.isIntact(entry.getData().asReadOnlyByteBuffer())) {
+                throw new IOException("log entry " + entry.getIndex() + " has arrived with a wrong checksum; " + folder
+                        + " is intact up to revision " + revision + "; repeat the command to continue");
+            }
         }
     }
 

@@ -59,6 +59,21 @@ final class BackupFolderTest {
     }
 
     @Test
+    void entryThatArrivesDamagedIsNotStored() throws IOException {
+        follow(2);
+        byte[] intact = entries(1);
+        byte[] damaged = intact.clone();
+        damaged[damaged.length / 2] ^= 1;
+
+        try (BackupFolder again = BackupFolder.open(folder)) {
+            assertThatThrownBy(() -> again.append(damaged)).hasMessageContaining("wrong checksum");
+            again.append(intact);
+        }
+
+        assertThat(shown().contentHash()).isEqualTo(registry.state().contentHash());
+    }
+
+    @Test
     void newBaseReplacesThePreviousBackup() throws IOException {
         follow(2);
         entries(3);

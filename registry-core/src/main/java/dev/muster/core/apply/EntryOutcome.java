@@ -20,11 +20,17 @@ public final class EntryOutcome {
     private final RegistryState state;
     private final List<CommandResult> results;
     private final List<EventRecord> events;
+    private final List<RuntimeException> defects;
 
-    private EntryOutcome(RegistryState state, List<CommandResult> results, List<EventRecord> events) {
+    private EntryOutcome(
+            RegistryState state,
+            List<CommandResult> results,
+            List<EventRecord> events,
+            List<RuntimeException> defects) {
         this.state = state;
         this.results = results;
         this.events = Collections.unmodifiableList(events);
+        this.defects = Collections.unmodifiableList(defects);
     }
 
     /**
@@ -42,13 +48,14 @@ public final class EntryOutcome {
         RegistryState state = initial;
         List<CommandResult> results = new ArrayList<>(commands.count);
         List<EventRecord> events = new ArrayList<>(commands.count);
+        List<RuntimeException> defects = new ArrayList<>();
         for (int i = 0; i < commands.count; i++) {
             Command command = read(in);
             int level = command.getRaiseFeatureLevel().getLevel();
             if (level > Limits.FEATURE_LEVEL) {
                 throw new UnknownLevelException(level);
             }
-            Outcome outcome = Registry.apply(state, command, writer);
+            Outcome outcome = Registry.apply(state, command, writer, defects::add);
             state = outcome.state();
             results.add(outcome.commandResult());
             events.addAll(outcome.events());
@@ -56,7 +63,7 @@ public final class EntryOutcome {
         if (!in.isAtEnd()) {
             throw new InvalidProtocolBufferException("more bytes than " + commands.count + " commands");
         }
-        return new EntryOutcome(state, results, events);
+        return new EntryOutcome(state, results, events, defects);
     }
 
     /** Reads the next command. Its fields with bytes refer to the entry, unless the state keeps them. */
@@ -73,6 +80,11 @@ public final class EntryOutcome {
     /** The events of all commands in their order. */
     public List<EventRecord> events() {
         return events;
+    }
+
+    /** The exceptions behind the INTERNAL results, for the log of the node. */
+    public List<RuntimeException> defects() {
+        return defects;
     }
 
     /** The result of the command at this index, which may be a rejection. */

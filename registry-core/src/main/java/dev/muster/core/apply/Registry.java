@@ -10,6 +10,7 @@ import dev.muster.core.Rejection;
 import dev.muster.core.wire.WireWriter;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.Error;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +39,16 @@ public final class Registry {
 
     /** Applies the command and returns its outcome. Never throws. */
     public static Outcome apply(RegistryState state, Command command) {
-        return apply(state, command, new WireWriter());
+        return apply(state, command, defect -> {});
+    }
+
+    /** Applies the command. The exception behind an INTERNAL result is not replicated, and goes to {@code defects}. */
+    public static Outcome apply(RegistryState state, Command command, Consumer<RuntimeException> defects) {
+        return apply(state, command, new WireWriter(), defects);
     }
 
     /** Applies one of several commands. All of them can use the same writer. */
-    static Outcome apply(RegistryState state, Command command, WireWriter writer) {
+    static Outcome apply(RegistryState state, Command command, WireWriter writer, Consumer<RuntimeException> defects) {
         Draft draft = new Draft(state, command, writer);
         try {
             TermGate.check(draft);
@@ -56,6 +62,7 @@ public final class Registry {
         } catch (Rejection rejection) {
             return draft.outcome(CommandResult.of(rejection.toResult(state.featureLevel())));
         } catch (RuntimeException defect) {
+            defects.accept(defect);
             CommandResult result = CommandResult.of(Rejection.internal(defect).toResult(state.featureLevel()));
             return new Draft(state, command, writer).outcome(result);
         }

@@ -109,6 +109,16 @@ public final class EntryCodec {
         return new EncodedCommands(in.array(), from, from + in.remaining(), count);
     }
 
+    /** Whether the bytes between position and limit have the magic and the checksum of an entry. Moves neither. */
+    public static boolean isIntact(ByteBuffer entry) {
+        ByteBuffer in = entry.slice();
+        return hasMagic(in) && in.position(MAGIC.length).getInt() == checksum(in);
+    }
+
+    private static boolean hasMagic(ByteBuffer in) {
+        return in.remaining() >= MIN_ENTRY_BYTES && in.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC));
+    }
+
     private static int count(ByteBuffer in) throws MalformedEntryException {
         int count = in.getInt();
         if (count < 0 || count > in.remaining()) {
@@ -124,7 +134,7 @@ public final class EntryCodec {
                     "log entry: " + entry.remaining() + " bytes (expected: at most " + Limits.MAX_ENTRY_BYTES + ")");
         }
         ByteBuffer in = entry.hasArray() ? entry.slice() : copy(entry);
-        if (in.remaining() < MIN_ENTRY_BYTES || !in.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {
+        if (!hasMagic(in)) {
             throw new MalformedEntryException(
                     "not a log entry: wrong magic, or only " + in.remaining() + " bytes long");
         }

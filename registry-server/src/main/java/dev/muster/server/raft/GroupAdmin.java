@@ -151,6 +151,18 @@ final class GroupAdmin {
                             "node: " + target + " (expected: another member, one of "
                                     + members().stream().map(Peer::node).toList() + ")"));
         }
+        return transferToOneOf(others);
+    }
+
+    /** Transfers leadership to any other member but this one. Does nothing if there is none. */
+    CompletableFuture<Void> transferLeadershipExceptTo(RaftPeerId excluded) {
+        List<Peer> others = othersAfter(node, members()).stream()
+                .filter(peer -> !raftPeer(peer).getId().equals(excluded))
+                .toList();
+        return others.isEmpty() ? CompletableFuture.completedFuture(null) : transferToOneOf(others);
+    }
+
+    private CompletableFuture<Void> transferToOneOf(List<Peer> others) {
         long timeout = Math.max(TRANSFER_TIMEOUT_MILLIS, timeouts.max().toMillis() * 2);
         return tryEach(others, peer -> transfer(raftPeer(peer).getId(), timeout))
                 .thenComposeAsync(done -> awaitOtherLeader());

@@ -4,7 +4,6 @@ package dev.muster.server.raft;
 import dev.muster.server.raft.transport.FrameKind;
 import dev.muster.server.raft.transport.PeerLink;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -62,9 +61,13 @@ final class PeerAppender extends LogAppenderBase {
     /** The delay between a failure and the next attempt. */
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    private static final int MAX_ENTRIES = 4096;
+    /** Each attempt to send a damaged entry may read a whole segment. */
+    private static final long DAMAGE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final QuorumContact quorumContact;
+    private final DamagedCopies damagedCopies;
+    private final EntryReader reader;
+    private final long term;
     private final PeerLink entryLink;
     private final PeerLink heartbeatLink;
     private final long heartbeatMillis;
@@ -86,9 +89,13 @@ final class PeerAppender extends LogAppenderBase {
             LeaderState leaderState,
             FollowerInfo follower,
             QuorumContact quorumContact,
-            PeerLinkFactory links) {
+            PeerLinkFactory links,
+            DamagedCopies damagedCopies) {
         super(server, leaderState, follower);
         this.quorumContact = quorumContact;
+        this.damagedCopies = damagedCopies;
+        this.reader = new EntryReader(server.getRaftLog());
+        this.term = server.getInfo().getCurrentTerm();
         this.entryLink = links.dataLink(follower.getPeer());
         this.heartbeatLink = links.controlLink(follower.getPeer());
         this.heartbeatMillis =
@@ -208,7 +215,14 @@ final class PeerAppender extends LogAppenderBase {
     }
 
     private void sendEntries(long first) throws IOException {
-        List<LogEntryProto> entries = entriesFrom(first);
+        try {
+            sendEntries(first, reader.readFrom(first));
+        } catch (EntryReader.DamagedException e) {
+            replaceDamaged(first, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void sendEntries(long first, List<LogEntryProto> entries) throws IOException {
         AppendResult result;
         entriesSent = Timestamp.currentTime();
         try {
@@ -256,24 +270,16 @@ final class PeerAppender extends LogAppenderBase {
         }
     }
 
-    private List<LogEntryProto> entriesFrom(long first) throws IOException {
-        List<LogEntryProto> entries = new ArrayList<>();
-        long bytes = 0;
-        for (long index = first; index < getRaftLog().getNextIndex() && entries.size() < MAX_ENTRIES; index++) {
-            LogEntryProto entry = getRaftLog().get(index);
-            if (entry == null) {
-                break;
-            }
-            bytes += entry.getSerializedSize();
-            if (bytes > RatisProperties.APPENDER_BYTES && !entries.isEmpty()) {
-                break;
-            }
-            entries.add(entry);
+    private void replaceDamaged(long index, String problem) throws IOException {
+        TermIndex position = getRaftLog().getTermIndex(index);
+        if (position == null || !isRunning()) {
+            return;
         }
-        if (entries.isEmpty()) {
-            throw new IOException("entry " + first + " is not in the log");
+        switch (damagedCopies.onUnsendable(term, position, getFollowerId(), problem)) {
+            case WAIT -> pause(DAMAGE_RETRY_NANOS);
+            case SEND_SNAPSHOT -> installSnapshot(getServer().getStateMachine().getLatestSnapshot());
+            case SEND_DAMAGED -> sendEntries(index, List.of(getRaftLog().get(index)));
         }
-        return entries;
     }
 
     private void installSnapshot(SnapshotInfo snapshot) throws IOException {

@@ -23,7 +23,7 @@ import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Passes the requests of peers to Ratis and closes six gaps in its guarantees. Thread-safe.
+ * Passes the requests of peers to Ratis and closes seven gaps in its guarantees. Thread-safe.
  *
  * <ul>
  * <li>Requests for another peer id are refused. A node with an emptied disk listens at the same address as before, and
@@ -38,6 +38,7 @@ import org.apache.ratis.util.ProtoUtils;
  * is not a member and closes.
  * <li>No reply is sent before the {@link VoteStore} has stored the vote or the term that it confirms.
  * <li>An entry is committed only if the leader has compared it with its own, see {@link AppendRequests#limitCommitIndex}.
+ * <li>Entries are verified before they are stored, see {@link EntryVerifier}.
  * </ul>
  */
 final class PeerRequests implements PeerServer.Handler {
@@ -47,6 +48,7 @@ final class PeerRequests implements PeerServer.Handler {
     private final FollowerReadiness readiness;
     private final SnapshotReceiver snapshots;
     private final LogDivergence divergence;
+    private final EntryVerifier verifier;
     private final AppendSerializer writes = new AppendSerializer();
     private final RepeatedHeartbeats heartbeats = new RepeatedHeartbeats(System::nanoTime);
 
@@ -56,13 +58,15 @@ final class PeerRequests implements PeerServer.Handler {
             FailoverTimings failoverTimings,
             FollowerReadiness readiness,
             SnapshotReceiver snapshots,
-            LogDivergence divergence) {
+            LogDivergence divergence,
+            EntryVerifier verifier) {
         this.server = server;
         this.votes = votes;
         this.failoverTimings = failoverTimings;
         this.readiness = readiness;
         this.snapshots = snapshots;
         this.divergence = divergence;
+        this.verifier = verifier;
     }
 
     @Override
@@ -103,6 +107,7 @@ final class PeerRequests implements PeerServer.Handler {
             // Ratis would refuse the request, too, but with a log message for each one.
             throw new IOException("this node stops");
         }
+        verifier.verify(request.getEntriesList());
         RaftServerAsynchronousProtocol log = (RaftServerAsynchronousProtocol) division;
         boolean joining = !request.getInitializing() && !isMember(division);
         AppendEntriesRequestProto adjusted =

@@ -45,6 +45,7 @@ final class PeerRpc implements RaftServerRpc {
     private final PeerLinkFactory links;
     private final VoteStore votes;
     private final FailoverTimings failoverTimings;
+    private final DamagedCopies damagedCopies;
     private final PeerServer server;
     private final Map<RaftPeerId, RaftPeer> peers = new ConcurrentHashMap<>();
 
@@ -53,11 +54,18 @@ final class PeerRpc implements RaftServerRpc {
         this.links = parts.links();
         this.votes = parts.votes();
         this.failoverTimings = parts.failoverTimings();
+        this.damagedCopies = parts.damagedCopies();
         this.server = new PeerServer(
                 parts.listen(),
                 links.connector().security(),
                 new PeerRequests(
-                        raft, votes, failoverTimings, parts.readiness(), parts.snapshots(), parts.divergence()));
+                        raft,
+                        votes,
+                        failoverTimings,
+                        parts.readiness(),
+                        parts.snapshots(),
+                        parts.divergence(),
+                        parts.verifier()));
     }
 
     @Override
@@ -92,6 +100,9 @@ final class PeerRpc implements RaftServerRpc {
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         votes.persist();
         if (!GroupAdmin.isLogComparison(request)) {
+            if (damagedCopies.abstains()) {
+                throw new IOException("this node has a damaged log entry, and leaves the election to the others");
+            }
             failoverTimings.onVoteRequested();
         }
         return call(FrameKind.REQUEST_VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());

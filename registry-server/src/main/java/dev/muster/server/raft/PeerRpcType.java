@@ -33,7 +33,9 @@ public final class PeerRpcType implements RpcType {
             FailoverTimings failoverTimings,
             FollowerReadiness readiness,
             SnapshotReceiver snapshots,
-            LogDivergence divergence) {}
+            LogDivergence divergence,
+            EntryVerifier verifier,
+            DamagedCopies damagedCopies) {}
 
     static Parameters parameters(Components components) {
         Parameters parameters = new Parameters();
@@ -64,7 +66,8 @@ public final class PeerRpcType implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            PeerAppender appender = new PeerAppender(server, state, follower, components.contact, components.links);
+            PeerAppender appender = new PeerAppender(
+                    server, state, follower, components.contact, components.links, components.damagedCopies);
             components.contact.setAppender(follower.getId(), appender);
             return appender;
         }

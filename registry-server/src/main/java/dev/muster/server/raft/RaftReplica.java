@@ -46,6 +46,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -119,6 +120,8 @@ public final class RaftReplica implements Replica {
     private final MemberReplies members;
     private final MemberPings pings;
     private final FailoverTimings failoverTimings = new FailoverTimings(System::nanoTime);
+    private final EntryVerifier verifier = new EntryVerifier();
+    private final DamageReports damageReports = new DamageReports();
     private final WriteGate writeGate = new WriteGate();
     private final LeaderQuota leaderQuota = new LeaderQuota(this::state);
     private final HeapShortage heapShortage =
@@ -152,8 +155,17 @@ public final class RaftReplica implements Replica {
         this.selfId = RaftPeerId.valueOf(folder.identity().peerId());
         this.groupId = RaftGroupId.valueOf(
                 UUID.nameUUIDFromBytes((config.clusterId() + "/" + GROUP).getBytes(StandardCharsets.UTF_8)));
+        DamagedCopies damagedCopies = new DamagedCopies(
+                new DamageRemedies(), verifier, electionTimeouts, System::nanoTime, damageReports, fatal);
         this.stateMachine = new RegistryStateMachine(
-                config.clusterId(), GROUP, snapshots, stored, fatal, metrics, new StateMachineListener());
+                config.clusterId(),
+                GROUP,
+                snapshots,
+                stored,
+                damagedCopies,
+                fatal,
+                metrics,
+                new StateMachineListener());
         this.revisionWaiters = new ProgressWaiters(() -> ownRevision(state()));
         this.indexWaiters = new ProgressWaiters(() -> located().index());
         this.tasks = new BackgroundTasks(fatal);
@@ -179,7 +191,7 @@ public final class RaftReplica implements Replica {
                 stateMachine::position,
                 System::nanoTime);
         LogSyncTimes.addListener(memberId(), metrics::onSynced);
-        this.server = buildServer();
+        this.server = buildServer(damagedCopies);
         this.division = server.getDivision(groupId);
         this.admin = new GroupAdmin(
                 server, division, config.self().node(), leadership, listeners, addresses, electionTimeouts);
@@ -231,7 +243,7 @@ public final class RaftReplica implements Replica {
         return folder.raftFolder().resolve(groupId.getUuid().toString()).resolve("current");
     }
 
-    private RaftServer buildServer() throws IOException {
+    private RaftServer buildServer(DamagedCopies damagedCopies) throws IOException {
         RaftGroup group = config.founders().isEmpty()
                 ? RaftGroup.valueOf(groupId)
                 : RaftGroup.valueOf(
@@ -250,7 +262,9 @@ public final class RaftReplica implements Replica {
                         failoverTimings,
                         followerReadiness,
                         new SnapshotReceiver(snapshots, fatal),
-                        new LogDivergence(folder, fatal))))
+                        new LogDivergence(folder, fatal),
+                        verifier,
+                        damagedCopies)))
                 // The default of Ratis formats the disk.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
@@ -259,6 +273,7 @@ public final class RaftReplica implements Replica {
     private void startComponents() throws IOException {
         try {
             server.start();
+            verifier.onLogOpened(log().getLastEntryTermIndex());
             restoreCommitIndex();
             listeners.add(leaderProbe);
             listeners.add(new ReplicaListener() {
@@ -402,6 +417,33 @@ public final class RaftReplica implements Replica {
     @Override
     public void addListener(ReplicaListener listener) {
         listeners.add(listener);
+    }
+
+    private final class DamageRemedies implements DamagedCopies.Node {
+        @Override
+        public Progress progress() {
+            return RaftReplica.this.progress();
+        }
+
+        @Override
+        public boolean isOnlyMember() {
+            return members().size() == 1;
+        }
+
+        @Override
+        public void stepDown() {
+            admin.stepDown();
+        }
+
+        @Override
+        public CompletableFuture<?> transferLeadershipExceptTo(RaftPeerId follower) {
+            return admin.transferLeadershipExceptTo(follower);
+        }
+
+        @Override
+        public void takeSnapshot(long index) {
+            snapshotScheduler.takeThrough(index);
+        }
     }
 
     private final class StateMachineListener implements RegistryStateMachine.Listener {
@@ -551,6 +593,11 @@ public final class RaftReplica implements Replica {
     /** What the start has repaired on the disk, for the event log. */
     public List<String> repairs() {
         return repairs;
+    }
+
+    /** Passes the reports about damaged log entries since the start to the event log, which must not block. */
+    public void reportDamageTo(Consumer<String> eventLog) {
+        damageReports.sendTo(eventLog);
     }
 
     @Override

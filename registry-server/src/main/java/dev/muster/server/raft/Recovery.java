@@ -9,6 +9,7 @@ import dev.muster.core.log.MalformedEntryException;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.raft.preflight.SegmentPreflight;
 import dev.muster.server.raft.preflight.StoragePreflight;
+import dev.muster.server.replica.DefectLog;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.storage.DataFolder;
 import dev.muster.server.storage.DurableMark;
@@ -60,6 +61,7 @@ public final class Recovery {
 
     private final String clusterId;
     private final List<String> damage = new ArrayList<>();
+    private final DefectLog defects = new DefectLog();
     private RegistryState state = RegistryState.empty();
     private TermIndex position = TermIndex.INITIAL_VALUE;
 
@@ -146,7 +148,8 @@ public final class Recovery {
         }
         if (entry.hasStateMachineLogEntry()) {
             for (Command command : commands(entry)) {
-                state = Registry.apply(state, command).state();
+                state = Registry.apply(state, command, defect -> defects.add(next.getIndex(), defect))
+                        .state();
             }
         }
         position = next;
@@ -167,7 +170,9 @@ public final class Recovery {
             }
             return commands;
         } catch (MalformedEntryException e) {
-            // All nodes skip an unreadable entry.
+            // A node skips the entry, too, when it replays this log.
+            damage.add("log entry " + entry.getIndex() + " is skipped, so its writes are missing (" + e.getMessage()
+                    + "); the disk of another node may have an intact copy");
             return List.of();
         }
     }

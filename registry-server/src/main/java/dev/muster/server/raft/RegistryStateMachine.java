@@ -11,6 +11,7 @@ import dev.muster.core.log.EntryCodec;
 import dev.muster.core.log.MalformedEntryException;
 import dev.muster.server.metrics.RaftMetrics;
 import dev.muster.server.replica.AppliedEntry;
+import dev.muster.server.replica.DefectLog;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.StateHashAt;
@@ -41,8 +42,6 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state machine of the Raft group: applies committed log entries with {@link dev.muster.core.apply.Registry#apply} and
@@ -50,11 +49,10 @@ import org.slf4j.LoggerFactory;
  * classes.
  *
  * <p>No method that applies an entry throws. Otherwise Ratis would close the Raft group on every replica, again after
- * each restart. An unreadable entry is skipped, with the same result on all nodes; any other exception ends the
- * process.
+ * each restart. {@link DamagedCopies} decides about an unreadable entry; any other exception ends the process.
  */
 final class RegistryStateMachine extends BaseStateMachine {
-    private static final Logger LOG = LoggerFactory.getLogger(RegistryStateMachine.class);
+
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
     /** Receives the notifications of the state machine on threads of Ratis. Implementations must not block. */
@@ -96,6 +94,8 @@ final class RegistryStateMachine extends BaseStateMachine {
     private final String clusterId;
     private final String groupId;
     private final SnapshotStore snapshots;
+    private final DamagedCopies damagedCopies;
+    private final DefectLog defects = new DefectLog();
     private final Fatal fatal;
     private final Listener listener;
     private final RaftMetrics metrics;
@@ -109,6 +109,7 @@ final class RegistryStateMachine extends BaseStateMachine {
             String groupId,
             SnapshotStore snapshots,
             Optional<LocatedState> stored,
+            DamagedCopies damagedCopies,
             Fatal fatal,
             RaftMetrics metrics,
             Listener listener) {
@@ -116,6 +117,7 @@ final class RegistryStateMachine extends BaseStateMachine {
         this.groupId = groupId;
         this.snapshots = snapshots;
         this.located = stored.orElse(located(RegistryState.empty(), TermIndex.INITIAL_VALUE));
+        this.damagedCopies = damagedCopies;
         this.fatal = fatal;
         this.metrics = metrics;
         this.listener = listener;
@@ -244,12 +246,7 @@ final class RegistryStateMachine extends BaseStateMachine {
             outcomes = EntryOutcome.of(
                     located.state(), EntryCodec.locateCommands(clusterId, groupId, ByteBuffer.wrap(bytes)));
         } catch (MalformedEntryException | IOException e) {
-            LOG.error("log entry {} does not belong to this registry and is skipped: {}", position, e.getMessage());
-            publish(located.state(), position);
-            if (batch != null) {
-                batch.fail(
-                        ReplicaException.of(Reason.REASON_INTERNAL, "the log entry was unreadable: " + e.getMessage()));
-            }
+            damagedCopies.onUnreadable(entry, String.valueOf(e.getMessage()), () -> skip(position, batch));
             return;
         } catch (UnknownLevelException e) {
             String message = "the cluster has reached feature level " + e.level() + ", this version knows "
@@ -257,6 +254,7 @@ final class RegistryStateMachine extends BaseStateMachine {
             fatal.end(Fatal.Cause.FEATURE_LEVEL, message, e);
             return;
         }
+        outcomes.defects().forEach(defect -> defects.add(position.getIndex(), defect));
         RegistryState state = outcomes.state();
         listener.onEntry(new AppliedEntry(
                 position.getIndex(),
@@ -270,6 +268,16 @@ final class RegistryStateMachine extends BaseStateMachine {
             batch.complete(outcomes);
         }
         listener.onStateApplied(state);
+    }
+
+    private void skip(TermIndex position, @Nullable Batch batch) {
+        publish(located.state(), position);
+        if (batch != null) {
+            batch.fail(ReplicaException.of(
+                    Reason.REASON_UNKNOWN_OUTCOME,
+                    "the log entry of the write was unreadable: it may have been executed from another copy;"
+                            + " read before you repeat it, or send it again in its session"));
+        }
     }
 
     private void publish(RegistryState state, TermIndex position) {

@@ -5,6 +5,7 @@ import dev.muster.server.metrics.RaftMetrics;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Replica.SnapshotTaken;
+import dev.muster.server.task.MessageThrottle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,7 @@ final class SnapshotScheduler implements AutoCloseable {
     private final Supplier<RaftLog> log;
     private final SnapshotTrigger trigger;
     private final SnapshotWriter writer;
+    private final MessageThrottle failures = new MessageThrottle(System::nanoTime);
 
     /**
      * Creates a scheduler; {@link #takeIfDue} has to be called regularly.
@@ -59,6 +61,18 @@ final class SnapshotScheduler implements AutoCloseable {
     CompletableFuture<SnapshotTaken> take() {
         trigger.onSnapshotStarted(stateMachine.located().index(), stateMachine.appliedBytes());
         return writer.write();
+    }
+
+    /** Begins to write a snapshot that covers this applied entry. The one that is being written may be older. */
+    void takeThrough(long index) {
+        take().thenCompose(taken -> taken.index() < index ? take() : CompletableFuture.completedFuture(taken))
+                .exceptionally(failure -> {
+                    String problem = Failures.unwrap(failure).toString();
+                    if (failures.isDue("damaged entry")) {
+                        LOG.error("no snapshot replaces the damaged log entry {}: {}", index, problem);
+                    }
+                    return null;
+                });
     }
 
     void takeIfDue() {

@@ -33,6 +33,7 @@ public final class SingleReplica implements Replica {
 
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
+    private final DefectLog defects = new DefectLog();
     private final ReplicaListeners listeners = new ReplicaListeners();
     private final ProgressWaiters revisions = new ProgressWaiters(() -> state().revision());
 
@@ -210,7 +211,7 @@ public final class SingleReplica implements Replica {
 
     private Result apply(Command command) {
         LocatedState before = located;
-        Outcome outcome = Registry.apply(before.state(), command);
+        Outcome outcome = Registry.apply(before.state(), command, defect -> defects.add(before.index() + 1, defect));
         listeners.onEvents(outcome.events());
         located = new LocatedState(outcome.state(), command.getStamp().getTerm(), before.index() + 1);
         revisions.onProgress(outcome.state().revision());

@@ -246,7 +246,8 @@ final class PeerRequestsTest {
                     new FailoverTimings(System::nanoTime),
                     readiness,
                     new SnapshotReceiver(new SnapshotStore(data), fatal),
-                    new LogDivergence(data, fatal));
+                    new LogDivergence(data, fatal),
+                    new EntryVerifier());
         }
     }
 

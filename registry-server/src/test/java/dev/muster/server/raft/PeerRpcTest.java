@@ -77,7 +77,9 @@ final class PeerRpcTest {
                         timings,
                         new FollowerReadiness(() -> Duration.ofSeconds(1), () -> TermIndex.INITIAL_VALUE, nanos::get),
                         new SnapshotReceiver(new SnapshotStore(data), (cause, message, why) -> {}),
-                        new LogDivergence(data, (cause, message, why) -> {})));
+                        new LogDivergence(data, (cause, message, why) -> {}),
+                        new EntryVerifier(),
+                        DamagedCopiesTest.withoutNode()));
     }
 
     @AfterEach

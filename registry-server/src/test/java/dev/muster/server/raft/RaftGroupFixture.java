@@ -300,6 +300,15 @@ final class RaftGroupFixture implements AutoCloseable {
         return self;
     }
 
+    /** Starts a further node. Returns the peer that has to be admitted. */
+    Peer startNewcomer() {
+        DataFolder folder = openFolder(folders.size() + 1, "n" + (folders.size() + 1));
+        Peer self = peer(folder);
+        folders.add(folder);
+        replicas.add(startReplica(folder, self, List.of()));
+        return self;
+    }
+
     static Command register(String service, String id) {
         return Command.newBuilder()
                 .setRegister(Registrations.of(RegisterRequest.newBuilder()

@@ -45,7 +45,8 @@ final class RaftPortPingerTest {
                                             () -> TermIndex.INITIAL_VALUE,
                                             System::nanoTime),
                                     new SnapshotReceiver(new SnapshotStore(data), (cause, message, why) -> {}),
-                                    new LogDivergence(data, (cause, message, why) -> {})))) {
+                                    new LogDivergence(data, (cause, message, why) -> {}),
+                                    new EntryVerifier()))) {
                 server.start();
                 address = "127.0.0.1:" + server.address().getPort();
                 assertThat(ports.connectAndPing(address).join().health()).isEmpty();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft.transport;
 
+import dev.muster.server.task.MessageThrottle;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -15,16 +16,20 @@ import jdk.net.ExtendedSocketOptions;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A socket that transfers frames. The side that connects first sends eight bytes that name the protocol. A frame consists
- * of the number of bytes that follow (4 bytes, big-endian), its {@link FrameKind} (1 byte) and its message.
+ * of the number of bytes that follow (4 bytes, big-endian), its {@link FrameKind} (1 byte) and its message. A message of
+ * Ratis begins with a {@link MessageChecksum}.
  *
  * <p>Only one thread may read; writing is thread-safe.
  */
 final class Connection implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final MessageThrottle WARNINGS = new MessageThrottle(System::nanoTime);
     private static final byte[] PROTOCOL = "MUSTER-1".getBytes(StandardCharsets.US_ASCII);
     private static final int GREETING_MILLIS = 10_000;
     private static final int LENGTH_BYTES = 4;
@@ -35,6 +40,7 @@ final class Connection implements Closeable {
     static final int MAX_FRAME_BYTES = 8 * 1024 * 1024;
 
     private final long begun = System.nanoTime();
+    private final MessageChecksum checksum = new MessageChecksum();
     private final Socket socket;
     private final DataInputStream in;
     private final OutputStream out;
@@ -115,15 +121,28 @@ final class Connection implements Closeable {
         if (message.length < length - 1) {
             throw new EOFException("the connection ended within a frame");
         }
-        return new Frame(kind, UnsafeByteOperations.unsafeWrap(message));
+        ByteString verified = checksum.verify(kind, message);
+        if (verified == null) {
+            throw reportDamage();
+        }
+        return new Frame(kind, verified);
+    }
+
+    private IOException reportDamage() {
+        String problem = "a Raft message from " + socket.getInetAddress().getHostAddress() + " has a wrong checksum";
+        if (WARNINGS.isDue(problem)) {
+            LOG.warn("{}, and the request is repeated; check the network and the memory of both hosts", problem);
+        }
+        return new IOException(problem);
     }
 
     void write(FrameKind kind, MessageLite message) throws IOException {
         int size = message.getSerializedSize();
-        byte[] frame = frame(kind, size);
-        CodedOutputStream coded = CodedOutputStream.newInstance(frame, HEADER_BYTES, size);
+        byte[] frame = frame(kind, MessageChecksum.BYTES + size);
+        CodedOutputStream coded = CodedOutputStream.newInstance(frame, HEADER_BYTES + MessageChecksum.BYTES, size);
         message.writeTo(coded);
         coded.checkNoSpaceLeft();
+        MessageChecksum.write(kind, frame, HEADER_BYTES);
         write(frame);
     }
 

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports damaged log entries to the log of this node, and to the event log as soon as there is one. Thread-safe. */
+final class DamageReports implements Consumer<String> {
+    private static final Logger LOG = LoggerFactory.getLogger(DamageReports.class);
+    private static final int MAX_PENDING = 20;
+
+    private final List<String> pending = new ArrayList<>();
+    private @Nullable Consumer<String> eventLog;
+
+    @Override
+    public synchronized void accept(String report) {
+        LOG.error("{}", report);
+        if (eventLog != null) {
+            eventLog.accept(report);
+        } else if (pending.size() < MAX_PENDING) {
+            pending.add(report);
+        }
+    }
+
+    /** Passes earlier and later reports to the receiver, which must not block. */
+    synchronized void sendTo(Consumer<String> receiver) {
+        eventLog = receiver;
+        pending.forEach(receiver);
+        pending.clear();
+    }
+}
