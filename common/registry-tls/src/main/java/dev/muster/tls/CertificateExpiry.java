@@ -58,7 +58,7 @@ public final class CertificateExpiry {
     }
 
     /** Returns when the first of the certificates expires. */
-    static Instant first(List<X509Certificate> chain) {
+    public static Instant first(List<X509Certificate> chain) {
         return Collections.min(chain.stream()
                 .map(certificate -> certificate.getNotAfter().toInstant())
                 .toList());

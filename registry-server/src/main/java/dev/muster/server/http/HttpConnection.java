@@ -2,6 +2,7 @@
 package dev.muster.server.http;
 
 import dev.muster.server.rpc.access.LocalCaller;
+import dev.muster.server.tls.CertificateGuard;
 import dev.muster.server.tls.PeerCertificate;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -10,6 +11,7 @@ import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
@@ -58,6 +60,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         RequestTarget.normalize(request);
+        if (CertificateGuard.isDraining(context.channel())) {
+            HttpUtil.setKeepAlive(request, false);
+        }
         SslHandler tls = context.pipeline().get(SslHandler.class);
         Exchange exchange = new Exchange(
                 context.channel(), request, caller(context, request, tls), transfers, () -> finished(context));

@@ -6,21 +6,19 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.OptionalSslHandler;
-import io.netty.handler.ssl.SslContext;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 
 /** Accepts TLS on an HTTP port, and tells clients without TLS to use it. Confined to the thread of its connection. */
-final class HttpsOnly extends OptionalSslHandler {
+final class HttpsOnly extends HttpsOrPlaintext {
     private static final String BODY = """
             {"code":"BAD_REQUEST","message":"this port accepts only TLS","hint":"begin the URL with https"}
             """;
     private static final String RESPONSE = "HTTP/1.1 400 Bad Request\r\ncontent-type: application/json\r\n"
             + "connection: close\r\ncontent-length: " + BODY.length() + "\r\n\r\n" + BODY;
 
-    HttpsOnly(SslContext context) {
-        super(context);
+    HttpsOnly(TlsPort port) {
+        super(port);
     }
 
     @Override

@@ -12,8 +12,10 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLEngine;
@@ -28,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * <p>New credentials get a new context. A context resumes its sessions without a look at certificates, so with the key
  * and trust managers of gRPC that reload within one context, a client could connect with a certificate that is no
  * longer accepted.
+ *
+ * <p>For the same reason, a context is replaced before the certificate of any of its sessions expires. A client with an
+ * older session then gets a full handshake, in which it can present a renewed certificate.
  */
 final class NodeSslContext extends SslContext {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSslContext.class);
@@ -37,21 +42,25 @@ final class NodeSslContext extends SslContext {
         SslContextBuilder builder(TlsCredentials credentials);
     }
 
-    private record Built(TlsCredentials credentials, SslContext context) {}
+    private record Built(TlsCredentials credentials, SslContextBuilder builder, SslContext context) {}
 
     private final Supplier<TlsCredentials> credentials;
     private final Factory factory;
+    private final InstantSource clock;
+    private final AtomicLong resumesUntilMillis = new AtomicLong(Long.MAX_VALUE);
     private volatile Built built;
 
-    private NodeSslContext(Supplier<TlsCredentials> credentials, Factory factory) {
+    private NodeSslContext(Supplier<TlsCredentials> credentials, InstantSource clock, Factory factory) {
+        this.clock = clock;
         this.credentials = credentials;
         this.factory = factory;
         this.built = build(credentials.get());
     }
 
     /** Creates the context of the client port. */
-    static SslContext forServer(Supplier<TlsCredentials> credentials, ClientAuth clientAuth, TlsEngine engine) {
-        return new NodeSslContext(credentials, newest -> {
+    static NodeSslContext forServer(
+            Supplier<TlsCredentials> credentials, ClientAuth clientAuth, TlsEngine engine, InstantSource clock) {
+        return new NodeSslContext(credentials, clock, newest -> {
             Optional<String> obstacle = NativeTls.obstacle(engine, newest);
             LOG.info(
                     "TLS for clients uses {}",
@@ -61,9 +70,10 @@ final class NodeSslContext extends SslContext {
     }
 
     /** Creates the context of the HTTP port, which speaks HTTP/1.1. */
-    static SslContext forHttp(Supplier<TlsCredentials> credentials, TlsEngine engine) {
+    static NodeSslContext forHttp(Supplier<TlsCredentials> credentials, TlsEngine engine, InstantSource clock) {
         return new NodeSslContext(
                 credentials,
+                clock,
                 newest ->
                         server(newest, ClientAuth.OPTIONAL).sslProvider(provider(NativeTls.obstacle(engine, newest))));
     }
@@ -83,25 +93,39 @@ final class NodeSslContext extends SslContext {
     static SslContext forClient(Supplier<TlsCredentials> credentials) {
         return new NodeSslContext(
                 credentials,
+                InstantSource.system(),
                 newest -> GrpcSslContexts.configure(
                         SslContextBuilder.forClient().keyManager(newest.keys().orElse(null)), SslProvider.JDK));
     }
 
     private Built build(TlsCredentials newest) {
+        return build(newest, factory.builder(newest).trustManager(newest.trust()));
+    }
+
+    private static Built build(TlsCredentials newest, SslContextBuilder builder) {
         try {
-            return new Built(
-                    newest, factory.builder(newest).trustManager(newest.trust()).build());
+            return new Built(newest, builder, builder.build());
         } catch (SSLException e) {
             throw new IllegalStateException("this Java installation does not support TLS with these files", e);
         }
     }
 
+    /** No session that exists now is resumed after this time of the wall clock. */
+    void endResumptionAt(long millis) {
+        resumesUntilMillis.accumulateAndGet(millis, Math::min);
+    }
+
     private SslContext newest() {
-        TlsCredentials newest = credentials.get();
+        return contextFor(credentials.get());
+    }
+
+    private synchronized SslContext contextFor(TlsCredentials newest) {
         Built current = built;
-        if (!newest.equals(current.credentials())) {
-            current = build(newest);
+        boolean isRenewed = !newest.equals(current.credentials());
+        if (isRenewed || clock.millis() > resumesUntilMillis.get()) {
+            current = isRenewed ? build(newest) : build(newest, current.builder());
             built = current;
+            resumesUntilMillis.set(Long.MAX_VALUE);
         }
         return current.context();
     }

@@ -20,12 +20,12 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -49,15 +49,26 @@ public final class NodeTls {
     /** The context of connections to the client ports of other nodes; empty if they use plaintext. */
     private final Optional<SslContext> outgoing;
 
-    private final Optional<SslContext> http;
+    private final Optional<TlsPort> http;
+    private final InstantSource clock;
 
     /** {@code credentials} returns the newest ones; empty in mode {@link TlsMode#OFF}. */
     NodeTls(TlsMode mode, TlsEngine engine, Optional<Supplier<TlsCredentials>> credentials) {
+        this(mode, engine, credentials, InstantSource.system());
+    }
+
+    /** {@code clock} decides whether the certificate of an open connection has expired. */
+    NodeTls(TlsMode mode, TlsEngine engine, Optional<Supplier<TlsCredentials>> credentials, InstantSource clock) {
+        this.clock = clock;
         this.mode = mode;
         this.engine = engine;
         this.credentials = credentials;
         this.outgoing = credentials.filter(newest -> mode.connectsWithTls()).map(NodeSslContext::forClient);
-        this.http = credentials.map(newest -> NodeSslContext.forHttp(newest, engine));
+        this.http = credentials.map(newest -> port("HTTP", NodeSslContext.forHttp(newest, engine, clock), clock));
+    }
+
+    private static TlsPort port(String name, NodeSslContext context, InstantSource clock) {
+        return new TlsPort(context, new RefusalLog(name, System::nanoTime), clock);
     }
 
     /**
@@ -105,7 +116,7 @@ public final class NodeTls {
     /** Returns the protection of the Raft port, and of connections to the Raft ports of other nodes. */
     public PeerSecurity raftPort() {
         return credentials
-                .<PeerSecurity>map(newest -> new PeerTls(mode, newest))
+                .<PeerSecurity>map(newest -> new PeerTls(mode, newest, clock))
                 .orElse(PeerSecurity.PLAINTEXT);
     }
 
@@ -122,7 +133,7 @@ public final class NodeTls {
     private ServerCredentials clientPort(ClientAuth certificates) {
         return credentials
                 .map(newest -> InternalNettyServerCredentials.create(new TlsOrPlaintext(
-                        NodeSslContext.forServer(newest, certificates, engine),
+                        port("client", NodeSslContext.forServer(newest, certificates, engine, clock), clock),
                         mode.acceptsPlaintext()
                                 ? InternalProtocolNegotiators.serverPlaintext()
                                 : new PlaintextRefusal())))
@@ -134,7 +145,7 @@ public final class NodeTls {
      * certificate, but do not have to, because browsers have none.
      */
     public Optional<ChannelHandler> httpPort() {
-        return http.map(context -> mode.acceptsPlaintext() ? new OptionalSslHandler(context) : new HttpsOnly(context));
+        return http.map(port -> mode.acceptsPlaintext() ? new HttpsOrPlaintext(port) : new HttpsOnly(port));
     }
 
     /** Whether the client port accepts only clients with a certificate. */

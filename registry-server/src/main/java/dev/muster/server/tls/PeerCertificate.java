@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.tls;
 
+import dev.muster.tls.CertificateExpiry;
 import dev.muster.tls.CertificateNames;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -15,9 +19,10 @@ import javax.net.ssl.SSLSession;
  * @param isPresent whether the other side has presented a certificate
  * @param name the common name of its subject; empty if there is no certificate
  * @param node whether it identifies a node of the cluster
+ * @param expiryMillis the last moment at which all certificates of the presented chain are valid, since 1970
  */
-public record PeerCertificate(boolean isPresent, String name, boolean node) {
-    private static final PeerCertificate NONE = new PeerCertificate(false, "", false);
+public record PeerCertificate(boolean isPresent, String name, boolean node, long expiryMillis) {
+    static final PeerCertificate NONE = new PeerCertificate(false, "", false, Long.MAX_VALUE);
     private static final String KEY = PeerCertificate.class.getName();
 
     /** Returns the certificate of the connection of this call. It is parsed once for each connection. */
@@ -41,13 +46,25 @@ public record PeerCertificate(boolean isPresent, String name, boolean node) {
         return parsed;
     }
 
+    boolean isExpiredAt(long millis) {
+        return millis > expiryMillis;
+    }
+
+    String describeExpiry() {
+        return "the certificate of " + name + " expired on " + Instant.ofEpochMilli(expiryMillis);
+    }
+
     private static PeerCertificate parse(SSLSession session) {
         try {
-            X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
+            List<X509Certificate> chain = Arrays.stream(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+            X509Certificate certificate = chain.get(0);
             return new PeerCertificate(
                     true,
                     CertificateNames.common(certificate),
-                    CertificateNames.node(certificate).isPresent());
+                    CertificateNames.node(certificate).isPresent(),
+                    CertificateExpiry.first(chain).toEpochMilli());
         } catch (SSLPeerUnverifiedException withoutCertificate) {
             return NONE;
         }

@@ -7,6 +7,7 @@ import dev.muster.tls.CertificateNames;
 import dev.muster.tls.TlsCredentials;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -14,13 +15,16 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 
 /**
  * TLS between the Raft ports of nodes. Both sides have to present the certificate of a node. While the mode accepts
- * plaintext, the first byte of a connection decides. Thread-safe.
+ * plaintext, the first byte of a connection decides. A connection fails when it receives data after the certificate of
+ * the other side has expired. Thread-safe.
  */
 final class PeerTls implements PeerSecurity {
     /** The first byte of every TLS connection. */
@@ -28,8 +32,11 @@ final class PeerTls implements PeerSecurity {
 
     private final TlsMode mode;
     private final Supplier<TlsCredentials> credentials;
+    private final InstantSource clock;
+    private final RefusalLog log = new RefusalLog("Raft", System::nanoTime);
 
-    PeerTls(TlsMode mode, Supplier<TlsCredentials> credentials) {
+    PeerTls(TlsMode mode, Supplier<TlsCredentials> credentials, InstantSource clock) {
+        this.clock = clock;
         this.mode = mode;
         this.credentials = credentials;
     }
@@ -58,7 +65,12 @@ final class PeerTls implements PeerSecurity {
             SSLSocket socket =
                     (SSLSocket) credentials.get().context().getSocketFactory().createSocket(accepted, consumed, true);
             socket.setNeedClientAuth(true);
-            return handshake(socket);
+            try {
+                return handshake(socket);
+            } catch (SSLException e) {
+                log.onHandshakeFailure(accepted.getRemoteSocketAddress(), e);
+                throw e;
+            }
         }
         if (mode.acceptsPlaintext()) {
             return new Streams(
@@ -67,7 +79,7 @@ final class PeerTls implements PeerSecurity {
         throw new IOException("the other side does not use TLS (expected: TLS, because tls.mode is require)");
     }
 
-    private static Streams handshake(SSLSocket socket) throws IOException {
+    private Streams handshake(SSLSocket socket) throws IOException {
         socket.startHandshake();
         Certificate owner = socket.getSession().getPeerCertificates()[0];
         if (CertificateNames.node((X509Certificate) owner).isEmpty()) {
@@ -75,6 +87,41 @@ final class PeerTls implements PeerSecurity {
                     + ((X509Certificate) owner).getSubjectX500Principal().getName()
                     + " does not identify a node (expected: the URI " + CertificateNames.NODE_URI + "NAME)");
         }
-        return new Streams(socket.getInputStream(), socket.getOutputStream());
+        UntilExpiry in = new UntilExpiry(socket);
+        // The trust manager does not see a resumed session.
+        in.check();
+        return new Streams(in, socket.getOutputStream());
+    }
+
+    private final class UntilExpiry extends FilterInputStream {
+        private final SSLSocket socket;
+        private final PeerCertificate certificate;
+
+        UntilExpiry(SSLSocket socket) throws IOException {
+            super(socket.getInputStream());
+            this.socket = socket;
+            this.certificate = PeerCertificate.of(socket.getSession());
+        }
+
+        @Override
+        public int read() throws IOException {
+            int value = in.read();
+            check();
+            return value;
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            int count = in.read(buffer, offset, length);
+            check();
+            return count;
+        }
+
+        void check() throws IOException {
+            if (certificate.isExpiredAt(clock.millis())) {
+                log.onExpiry(socket.getRemoteSocketAddress(), certificate);
+                throw new IOException(certificate.describeExpiry());
+            }
+        }
     }
 }

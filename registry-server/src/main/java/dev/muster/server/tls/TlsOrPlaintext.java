@@ -7,8 +7,8 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.util.List;
@@ -22,12 +22,14 @@ final class TlsOrPlaintext implements ProtocolNegotiator {
     /** The length of the header of a TLS record. */
     private static final int HEADER_BYTES = 5;
 
+    private final TlsPort port;
     private final ProtocolNegotiator tls;
     private final ProtocolNegotiator plaintext;
 
     /** {@code plaintext} handles the connections without TLS. */
-    TlsOrPlaintext(SslContext context, ProtocolNegotiator plaintext) {
-        this.tls = InternalProtocolNegotiators.serverTls(context);
+    TlsOrPlaintext(TlsPort port, ProtocolNegotiator plaintext) {
+        this.port = port;
+        this.tls = InternalProtocolNegotiators.serverTls(port.context());
         this.plaintext = plaintext;
     }
 
@@ -45,6 +47,14 @@ final class TlsOrPlaintext implements ProtocolNegotiator {
     public void close() {
         tls.close();
         plaintext.close();
+    }
+
+    private void addGuard(ChannelPipeline pipeline) {
+        // The handler of gRPC answers a close with GOAWAY, and lets the running calls finish.
+        CertificateGuard guard = new CertificateGuard(port, () -> {
+            var unused = pipeline.close();
+        });
+        pipeline.addAfter(pipeline.context(SslHandler.class).name(), null, guard);
     }
 
     /** Waits for the first bytes of a connection, and then replaces itself by the handler for them. */
@@ -71,10 +81,14 @@ final class TlsOrPlaintext implements ProtocolNegotiator {
             if (in.readableBytes() < HEADER_BYTES) {
                 return;
             }
-            ProtocolNegotiator negotiator = SslHandler.isEncrypted(in, false) ? tls : plaintext;
+            boolean isEncrypted = SslHandler.isEncrypted(in, false);
+            ProtocolNegotiator negotiator = isEncrypted ? tls : plaintext;
             context.pipeline().addAfter(context.name(), null, negotiator.newHandler(connection));
             if (start != null) {
                 context.fireUserEventTriggered(start);
+            }
+            if (isEncrypted) {
+                addGuard(context.pipeline());
             }
             // This passes the received bytes on to the new handler.
             context.pipeline().remove(this);

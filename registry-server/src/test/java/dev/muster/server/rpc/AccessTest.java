@@ -2,6 +2,7 @@
 package dev.muster.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.server.Hang;
 import dev.muster.server.replica.Replicas;
@@ -17,6 +18,7 @@ import dev.muster.v1.Credential;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.EventsGrpc;
+import dev.muster.v1.FollowBackupRequest;
 import dev.muster.v1.ListAccessRequest;
 import dev.muster.v1.ListEventsRequest;
 import dev.muster.v1.ListServicesRequest;
@@ -181,6 +183,27 @@ final class AccessTest {
 
         assertThat(session.take().getEnd().getReason()).isEqualTo(Reason.REASON_UNAUTHENTICATED);
         assertThat(Refusals.error(failure(watch.ended)).getReason()).isEqualTo(Reason.REASON_UNAUTHENTICATED);
+    }
+
+    @Test
+    void revocationEndsAFollowedBackup() {
+        permitOnly(Permission.PERMISSION_BACKUP, "*");
+        var frames = as(API, BackupsGrpc.newBlockingStub(node.channel))
+                .withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS)
+                .follow(FollowBackupRequest.getDefaultInstance());
+        assertThat(frames.next().getBaseBegins()).isTrue();
+
+        as(ADMIN, AccessGrpc.newBlockingStub(node.channel))
+                .change(ChangeAccessRequest.newBuilder()
+                        .setDeletePrincipal("api")
+                        .build());
+
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 10; i++) {
+                        frames.next();
+                    }
+                })
+                .hasMessageContaining("UNAUTHENTICATED");
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
+import com.google.protobuf.Message;
 import dev.muster.core.Rejection;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.validation.Validation;
@@ -12,6 +13,7 @@ import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.rpc.access.Caller;
 import dev.muster.v1.BackupsGrpc;
 import dev.muster.v1.FollowBackupRequest;
 import dev.muster.v1.FollowBackupResponse;
@@ -72,9 +74,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
 
     @Override
     public void save(SaveBackupRequest request, StreamObserver<SaveBackupResponse> observer) {
-        ServerCallStreamObserver<SaveBackupResponse> client = (ServerCallStreamObserver<SaveBackupResponse>) observer;
-        PacedSender<SaveBackupResponse> sender =
-                new PacedSender<>(client, reads.budget().earlierStates());
+        PacedSender<SaveBackupResponse> sender = sender(request, observer);
         try {
             Validation.read(request.getRead());
             CompletableFuture<Void> admitted = reads.admitWithin(request.getRead(), Unary.timeLeft());
@@ -92,9 +92,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
 
     @Override
     public void follow(FollowBackupRequest request, StreamObserver<FollowBackupResponse> observer) {
-        PacedSender<FollowBackupResponse> sender = new PacedSender<>(
-                (ServerCallStreamObserver<FollowBackupResponse>) observer,
-                reads.budget().earlierStates());
+        PacedSender<FollowBackupResponse> sender = sender(request, observer);
         begin(sender, () -> {
             FollowStream stream = new FollowStream(node.groupId(), replica, tail, sender, onBackup);
             PartitionStreamCloser.Stay stay = streamCloser.add(stream::endWhenIdle);
@@ -104,6 +102,14 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase implements
                 stay.remove();
             }
         });
+    }
+
+    private <T> PacedSender<T> sender(Message request, StreamObserver<T> client) {
+        Caller caller = Caller.current();
+        return new PacedSender<>(
+                (ServerCallStreamObserver<T>) client,
+                reads.budget().earlierStates(),
+                () -> caller.checkPermission(replica.state().access(), request));
     }
 
     private interface Work {

@@ -21,10 +21,16 @@ final class PacedSender<T> implements PacedOutput<T> {
 
     private final ServerCallStreamObserver<T> client;
     private final EarlierStates states;
+    private final Runnable checkAccess;
     private volatile boolean isTooSlow;
 
-    /** Must be called on the thread of the handler, because this sets callbacks of the call. */
-    PacedSender(ServerCallStreamObserver<T> client, EarlierStates states) {
+    /**
+     * Must be called on the thread of the handler, because this sets callbacks of the call.
+     *
+     * @param checkAccess runs before each message, and throws an exception if the client has lost its permission
+     */
+    PacedSender(ServerCallStreamObserver<T> client, EarlierStates states, Runnable checkAccess) {
+        this.checkAccess = checkAccess;
         this.states = states;
         this.client = client;
         client.setOnReadyHandler(this::wake);
@@ -37,6 +43,7 @@ final class PacedSender<T> implements PacedOutput<T> {
         if (isTooSlow) {
             throw new ReplicaException(EarlierStates.tooSlow());
         }
+        checkAccess.run();
         client.onNext(message);
     }
 

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.tls;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
+import io.netty.handler.ssl.NotSslRecordException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs why a port has refused handshakes or closed connections. Each of the two gets at most one line in
+ * {@link #INTERVAL}, whatever the number of clients. Thread-safe.
+ */
+final class RefusalLog {
+    static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
+    private static final int MAX_REASON_CHARS = 300;
+
+    /** The other side chooses the names in its certificate. */
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
+
+    private final String port;
+    private final LongSupplier nanos;
+    private final Line refusals = new Line("refused the TLS handshake of");
+    private final Line expiries = new Line("closed its connection with");
+
+    /** {@code port} is the name of the port, and {@code nanos} is a monotonic clock. */
+    RefusalLog(String port, LongSupplier nanos) {
+        this.port = port;
+        this.nanos = nanos;
+    }
+
+    /** Ignores a connection that has merely ended, as that of a port check does. */
+    void onHandshakeFailure(@Nullable SocketAddress peer, Throwable failure) {
+        Throwable cause = Throwables.getRootCause(failure);
+        if (!(cause instanceof IOException) || cause instanceof SSLException) {
+            // Netty appends the received bytes to this message, and they may contain a token.
+            refusals.log(
+                    peer,
+                    cause instanceof NotSslRecordException ? "not a TLS record" : String.valueOf(cause.getMessage()));
+        }
+    }
+
+    void onExpiry(@Nullable SocketAddress peer, PeerCertificate certificate) {
+        expiries.log(peer, certificate.describeExpiry() + "; a new connection needs a renewed certificate");
+    }
+
+    private final class Line {
+        private final String action;
+        private boolean isLogged;
+        private long loggedAt;
+        private long omitted;
+
+        Line(String action) {
+            this.action = action;
+        }
+
+        synchronized void log(@Nullable SocketAddress peer, String reason) {
+            long now = nanos.getAsLong();
+            if (isLogged && now - loggedAt < INTERVAL.toNanos()) {
+                omitted++;
+                return;
+            }
+            LOG.warn(
+                    "the {} port has {} {}: {}{}",
+                    port,
+                    action,
+                    peer instanceof InetSocketAddress address ? address.getHostString() : "an unknown address",
+                    UNPRINTABLE
+                            .matcher(Ascii.truncate(reason, MAX_REASON_CHARS, "..."))
+                            .replaceAll("?"),
+                    omitted == 0 ? "" : " (" + omitted + " more since the last such line)");
+            isLogged = true;
+            loggedAt = now;
+            omitted = 0;
+        }
+    }
+}

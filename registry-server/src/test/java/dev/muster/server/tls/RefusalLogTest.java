@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.server.CapturedLog;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Test;
+
+final class RefusalLogTest {
+    @Test
+    void manyRefusalsMakeOneLineInEachInterval() {
+        AtomicLong nanos = new AtomicLong();
+        RefusalLog refusals = new RefusalLog("test", nanos::get);
+        InetSocketAddress peer = InetSocketAddress.createUnresolved("alpha", 1);
+        try (CapturedLog log = new CapturedLog()) {
+            refusals.onHandshakeFailure(peer, new ClosedChannelException());
+            for (int i = 0; i < 500; i++) {
+                refusals.onHandshakeFailure(peer, new SSLException("name\n" + i));
+            }
+            nanos.addAndGet(RefusalLog.INTERVAL.toNanos());
+            refusals.onHandshakeFailure(peer, new SSLException("later"));
+
+            assertThat(log.containing("the test port"))
+                    .containsExactly(
+                            "the test port has refused the TLS handshake of alpha: name?0",
+                            "the test port has refused the TLS handshake of alpha: later (499 more since the last such line)");
+        }
+    }
+}
