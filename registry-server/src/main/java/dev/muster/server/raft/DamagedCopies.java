@@ -54,6 +54,7 @@ final class DamagedCopies {
     private long yieldedTerm = -1;
     private long steppedDownTerm = -1;
     private CompletableFuture<?> transfer = CompletableFuture.completedFuture(null);
+    private long transfersUntil;
     private volatile long abstainsUntil;
 
     DamagedCopies(
@@ -80,15 +81,24 @@ final class DamagedCopies {
             yieldedTerm = term;
             reports.accept("the leader cannot send log entry " + entry.getIndex() + " to " + follower + " (" + problem
                     + "), and yields if another node can lead; check the memory and the disk of this host");
+            transfersUntil = nanos.getAsLong() + timeouts.max().toNanos();
             if (isCommitted) {
                 transfer = node.transferLeadershipExceptTo(follower);
             }
+        } else if (isCommitted && transfer.isCompletedExceptionally() && isTimeForTransfers()) {
+            // Ratis refuses a transfer until a new leader has committed its first entry.
+            transfer = node.transferLeadershipExceptTo(follower);
         }
         return isCommitted ? replaceBySnapshot(entry.getIndex(), progress) : stepDownOrSend(term, entry);
     }
 
+    private boolean isTimeForTransfers() {
+        return nanos.getAsLong() - transfersUntil < 0;
+    }
+
     private Remedy replaceBySnapshot(long index, Replica.Progress progress) {
-        if (!transfer.isDone() || progress.appliedIndex() < index) {
+        boolean isYielding = !transfer.isDone() || (transfer.isCompletedExceptionally() && isTimeForTransfers());
+        if (isYielding || progress.appliedIndex() < index) {
             return Remedy.WAIT;
         }
         if (progress.snapshotIndex() >= index) {

@@ -57,6 +57,18 @@ final class DamagedCopiesTest {
     }
 
     @Test
+    void refusedTransferIsRepeatedForOneElectionTimeout() {
+        progress = new Replica.Progress(12, 12, 12);
+        transfer.completeExceptionally(new IllegalStateException("the leader is not ready"));
+        assertThat(remedyInTerm(3)).isEqualTo(Remedy.WAIT);
+        assertThat(remedyInTerm(3)).isEqualTo(Remedy.WAIT);
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+
+        assertThat(remedyInTerm(3)).isEqualTo(Remedy.SEND_SNAPSHOT);
+        assertThat(actions).containsExactly("report", "transfer", "transfer");
+    }
+
+    @Test
     void leaderStepsDownInOneTermOnlyAndAbstainsForALimitedTime() {
         verifier.onLogOpened(ENTRY);
         assertThat(copies.abstains()).isFalse();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.core.Limits;
 import dev.muster.core.RegistryState;
+import dev.muster.core.apply.Outcome;
 import dev.muster.core.apply.Registry;
 import dev.muster.core.lease.Leases;
 import dev.muster.core.log.EntryCodec;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RegistryStateMachineTest {
     @Test
     void defectOfTheCoreLeavesOneStackTrace(@TempDir Path root) throws IOException {
-        Stamp stamp = Stamp.newBuilder().setTerm(1).build();
+        Stamp stamp = Stamp.newBuilder().setTerm(1).setTimeMillis(1).build();
         Genesis genesis = Genesis.newBuilder()
                 .setClusterId("c")
                 .setEpochId(7)
@@ -46,7 +47,9 @@ final class RegistryStateMachineTest {
                                 .setClientName("a")
                                 .setTtlMillis(10_000)
                                 .setGeneration(1)))) {
-            state = Registry.apply(state, command.setStamp(stamp).build()).state();
+            Outcome outcome = Registry.apply(state, command.setStamp(stamp).build());
+            assertThat(outcome.result().getError().getMessage()).isEmpty();
+            state = outcome.state();
         }
         // The session lacks its lease, which no sequence of commands can cause.
         RegistryState broken = state.toBuilder().leases(Leases.empty()).build();
