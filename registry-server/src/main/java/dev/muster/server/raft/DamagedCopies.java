@@ -12,9 +12,9 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * Decides what a node does if its own copy of a log entry is damaged. Thread-safe.
  *
- * <p>A leader that has to send such an entry yields, because another node may have an intact copy. The leader yields only
- * once for all entries that it has, so damage on all nodes causes no endless elections. If the node leads again or still,
- * it sends a snapshot in place of a committed entry. It sends any other entry as it is, and all nodes skip that entry.
+ * <p>A leader that has to send such an entry yields, because another node may have an intact copy. The leader yields
+ * only once for all entries that it has, so damage on all nodes causes no endless elections. If the node leads again or
+ * still, it sends a snapshot in place of a committed entry. It sends any other entry as it is, to be skipped.
  *
  * <p>An entry that has changed in memory is neither skipped nor sent, because the disk probably has an intact copy. The
  * process ends instead. The next process never ends for the same entry, and neither does the only member of a cluster.

@@ -27,7 +27,8 @@ final class RefusalLogTest {
             assertThat(log.containing("the test port"))
                     .containsExactly(
                             "the test port has refused the TLS handshake of alpha: name?0",
-                            "the test port has refused the TLS handshake of alpha: later (499 more since the last such line)");
+                            "the test port has refused the TLS handshake of alpha: later"
+                                    + " (499 more since the last such line)");
         }
     }
 }

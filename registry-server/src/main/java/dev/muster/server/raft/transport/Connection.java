@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A socket that transfers frames. The side that connects first sends eight bytes that name the protocol. A frame consists
- * of the number of bytes that follow (4 bytes, big-endian), its {@link FrameKind} (1 byte) and its message. A message of
- * Ratis begins with a {@link MessageChecksum}.
+ * of the number of bytes that follow (4 bytes, big-endian), its {@link FrameKind} (1 byte) and its message. A message
+ * of Ratis begins with a {@link MessageChecksum}.
  *
  * <p>Only one thread may read; writing is thread-safe.
  */
