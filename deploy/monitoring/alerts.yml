@@ -114,6 +114,23 @@ groups:
           summary: "The heap of {{ $labels.instance }} ({{ $labels.job }}) is {{ $value | humanizePercentage }} full."
           description: Restart the node with a larger MUSTER_HEAP. 'muster quota get' names the largest services.
 
+      - alert: MusterMemoryRefusals
+        expr: sum without (use) (rate(muster_memory_refusals_total[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/operating/memory.md#clients-and-answers
+          summary: "{{ $labels.instance }} ({{ $labels.job }}) keeps refusing calls for lack of memory."
+          description: muster_memory_budget_used_bytes shows what takes the memory. Restart the node with a larger MUSTER_HEAP.
+
+      - alert: MusterMemoryBreakerOpened
+        expr: muster_memory_breaker_open == 1 or increase(muster_memory_breaker_trips_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          manual: docs/operating/memory.md#the-circuit-breaker
+          summary: "{{ $labels.instance }} ({{ $labels.job }}) has nearly run out of memory."
+          description: Its circuit breaker has refused large reads and ended waiting calls. Restart the node with a larger MUSTER_HEAP.
+
       - alert: MusterSnapshotsFail
         expr: increase(muster_snapshot_failures_total[1h]) > 0
         labels: {severity: warning}

@@ -69,6 +69,9 @@ tests:
       - {series: 'muster_quota_used_bytes{job="m", instance="a"}', values: '70x1800'}
       - {series: 'muster_heap_bytes{job="m", instance="a"}', values: '100x1800'}
       - {series: 'muster_heap_used_bytes{job="m", instance="a"}', values: '70x1800'}
+      - {series: 'muster_memory_refusals_total{job="m", instance="a", use="answers"}', values: '0+1x1800'}
+      - {series: 'muster_memory_breaker_open{job="m", instance="a"}', values: '0x1800'}
+      - {series: 'muster_memory_breaker_trips_total{job="m", instance="a"}', values: '0x1735 1x64'}
       - {series: 'muster_snapshot_failures_total{job="m", instance="a"}', values: '0+1x1800'}
       - {series: 'muster_tls_certificate_expiry_timestamp_seconds{job="m", instance="a", use="node"}', values: '900000x1800'}
       - {series: 'muster_backup_last_success_timestamp_seconds{job="m", instance="a"}', values: '0x1800'}
@@ -97,6 +100,8 @@ tests:
           - {labels: '{alertname="MusterDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="MusterQuotaAlmostFull"}', value: 1}
           - {labels: '{alertname="MusterHeapAlmostFull"}', value: 1}
+          - {labels: '{alertname="MusterMemoryRefusals"}', value: 1}
+          - {labels: '{alertname="MusterMemoryBreakerOpened"}', value: 1}
           - {labels: '{alertname="MusterSnapshotsFail"}', value: 1}
           - {labels: '{alertname="MusterCertificateExpires"}', value: 1}
           - {labels: '{alertname="MusterBackupTooOld"}', value: 1}

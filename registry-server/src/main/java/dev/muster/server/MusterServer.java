@@ -17,6 +17,7 @@ import dev.muster.server.health.PeerListCheck;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.history.Retention;
 import dev.muster.server.http.HttpPorts;
+import dev.muster.server.memory.MemoryMonitor;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.raft.Fatal;
@@ -87,6 +88,7 @@ public final class MusterServer implements AutoCloseable {
     private final PeerRequestHandler peerRequests;
     private final Bridges bridges;
     private final HttpPorts http;
+    private final MemoryMonitor memory;
     private final List<String> warnings = new ArrayList<>();
     private volatile List<String> checkWarnings = List.of();
     private volatile @Nullable RaftReplica replica;
@@ -125,6 +127,8 @@ public final class MusterServer implements AutoCloseable {
         warnings.addAll(bridges.warnings());
         this.http = HttpPorts.open(config, tls, rpc, calls, metrics.page(), probes, bridges.http(), clients);
         warnings.addAll(http.warnings());
+        this.memory = MemoryMonitor.start(rpc.services().budget(), reports::add, this::taskFailed);
+        metrics.memory().follow(memory.breaker());
     }
 
     private List<String> warnings(StandbyCheck standby) {
@@ -132,6 +136,7 @@ public final class MusterServer implements AutoCloseable {
                         warnings.stream(),
                         tls.expiryWarning(Instant.now()).stream(),
                         standby.warnings().stream(),
+                        memory.breaker().warning().stream(),
                         checkWarnings.stream())
                 .flatMap(each -> each)
                 .toList();
@@ -396,6 +401,7 @@ public final class MusterServer implements AutoCloseable {
 
     private void stopChecks() {
         loop.close();
+        memory.close();
         HealthMonitor monitor = healthMonitor;
         if (monitor != null) {
             monitor.close();

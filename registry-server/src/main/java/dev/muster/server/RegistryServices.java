@@ -61,7 +61,7 @@ public final class RegistryServices implements AutoCloseable {
         WatchReporter.start(
                 replica, () -> watches.watchedServices(Locks.NAMESPACE), locks, calls::reportWatchedLocks, watchLoop);
         this.events = EventHistory.start(replica, options, eventLoop);
-        Fleet fleet = new Fleet(replica::state, events, fleetLoop, platform::epochMillis);
+        Fleet fleet = new Fleet(replica::state, events, fleetLoop, platform::epochMillis, rpc.budget());
         rpc.metrics().followFleet(fleet);
         Reads reads = new Reads(replica, freshness, events, platform::withTimeout, rpc.budget());
         rpc.serve(

@@ -22,7 +22,7 @@ public interface BridgeRequest {
     /** The IP address from which the request came. */
     String address();
 
-    /** The body as text. */
+    /** The body as text. Available only until {@link HttpBridge#answer} returns. */
     String body();
 
     /**

@@ -61,6 +61,11 @@ public final class BoundedCache {
         }
     }
 
+    synchronized void clear() {
+        entries.clear();
+        bytes.set(0);
+    }
+
     long bytes() {
         return bytes.get();
     }

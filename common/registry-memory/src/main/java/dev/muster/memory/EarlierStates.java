@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * that of the next reader.
  *
  * <p>All readers together may hold one full state and a margin. A reader that asks for more is refused. If changes of the registry
- * exceed the bound, the oldest reader is ended. Neither happens to a single reader. Thread-safe.
+ * exceed the bound, the oldest reader is ended. Only the circuit breaker does either to a single reader. Thread-safe.
  */
 public final class EarlierStates {
     private static final Logger LOG = LoggerFactory.getLogger(EarlierStates.class);
@@ -33,6 +33,7 @@ public final class EarlierStates {
 
     private long replacedBytes;
     private long nextCheck;
+    private boolean refusesLarge;
 
     /** A state that is larger than {@code fullStateBytes} raises the bound while a reader holds it. */
     EarlierStates(long fullStateBytes, long marginBytes, LongSupplier stateBytes) {
@@ -44,7 +45,7 @@ public final class EarlierStates {
     /**
      * Records a reader of the present state.
      *
-     * @param end has to end the answer with {@link #tooSlow}. Runs at most once, on the apply thread, and must not block
+     * @param end has to end the answer with {@link #tooSlow}. Runs at most once, on any thread, and must not block
      */
     public synchronized Reader hold(Runnable end) {
         Reader reader = new Reader(end);
@@ -54,10 +55,32 @@ public final class EarlierStates {
 
     /** Records that changes have replaced up to so many bytes of the state. */
     public void onReplaced(long bytes) {
-        List<Reader> ended = removeExcess(bytes);
+        end(removeExcess(bytes));
+    }
+
+    /** Sets whether readers are refused that need much memory of their own. */
+    synchronized void refuseLarge(boolean refuses) {
+        refusesLarge = refuses;
+    }
+
+    /** Ends each reader that holds more than the margin. A backup of a quiet registry holds less, and goes on. */
+    void endLarge() {
+        end(removeLarge());
+    }
+
+    private synchronized List<Reader> removeLarge() {
+        List<Reader> large = readers.stream()
+                .filter(reader ->
+                        reader.ownBytes + Math.min(reader.firstStateBytes, replacedBytes - reader.start) > marginBytes)
+                .toList();
+        large.forEach(readers::remove);
+        return large;
+    }
+
+    private static void end(List<Reader> ended) {
         if (!ended.isEmpty()) {
             LOG.warn(
-                    "ending the oldest {} of the answers and backups that are being sent, because the states that they hold take too"
+                    "ending {} of the answers and backups that are being sent, because the states that they hold take too"
                             + " much memory; if this recurs, raise MUSTER_HEAP",
                     ended.size());
             ended.forEach(reader -> reader.end.run());
@@ -122,7 +145,7 @@ public final class EarlierStates {
             synchronized (EarlierStates.this) {
                 long before = ownBytes;
                 ownBytes = bytes;
-                boolean fits = excess().isEmpty();
+                boolean fits = !refusesLarge && excess().isEmpty();
                 ownBytes = fits ? bytes : before;
                 return fits;
             }

@@ -4,69 +4,75 @@ package dev.muster.memory;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The memory that a node has for clients, answers and caches: the part of the heap that its state leaves. It counts estimates, and
- * buffers outside of the heap, too. What was admitted stays when the budget shrinks; only new demands are refused. Thread-safe.
+ * The memory that a node has for clients, requests, answers and caches: the part of the heap that its state leaves. It
+ * counts estimates, and buffers outside of the heap, too. Each refusal evicts the {@link Holders} that are overdue.
+ * Thread-safe.
  *
- * <p>Clients have their own part, so that large answers keep nobody from connecting or renewing. Answers get what clients and caches
- * leave. One answer at a time may exceed that, so a single caller gets an answer of any size.
+ * <p>Clients have their own part, so that large requests and answers keep nobody from connecting or renewing. Answers
+ * get what the others leave. One answer at a time may exceed that, so a single caller gets an answer of any size.
  */
 public final class MemoryBudget {
-    /** After this time an answer that the client has not taken is ended, if another one needs the memory. */
+    /** After this time a call that holds a request or an unread answer is evicted, if another demand is refused. */
     public static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     /** Answers up to this size have a reserve, so that a few large ones do not stop them. */
     public static final int SMALL_ANSWER_BYTES = 128 * 1024;
 
-    private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
-    private static final int SMALL_REQUEST_BYTES = 4 * 1024;
+    /** The same for parsed requests. Each single registration is smaller. */
+    public static final int SMALL_REQUEST_BYTES = 64 * 1024;
+
+    private static final int SHORT_CALL_BYTES = 4 * 1024;
     private static final int RETRY_AFTER_MILLIS = 1_000;
-    private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
     /** Memory that is in use. Thread-safe. */
     public interface Share extends AutoCloseable {
+        /** No memory. */
+        Share NONE = () -> {};
+
         /** Gives the memory back. Further calls have no effect. */
         @Override
         void close();
+
+        /** Returns a share that closes this one and the other. */
+        default Share and(Share other) {
+            return () -> {
+                close();
+                other.close();
+            };
+        }
     }
 
     private final long heapBytes;
-    private final LongSupplier nanos;
     private final AtomicLong clientBytes = new AtomicLong();
-
-    /** A part of {@link #clientBytes}. */
-    private final AtomicLong largeRequestBytes = new AtomicLong();
-
-    private final BoundedCache cache = new BoundedCache(() -> capacity() / 8);
+    private final AtomicLong requestBytes = new AtomicLong();
+    private final BoundedCache cache = new BoundedCache(this::cacheRoom);
+    private final DerivedData derived = new DerivedData(this::derivedRoom, () -> onRefusal(Use.CACHES));
     private final EarlierStates earlierStates;
+    private final Holders holders;
+    private final Shortages shortages;
     private volatile LongSupplier stateBytes = () -> 0;
+    private volatile Pressure pressure = Pressure.NONE;
 
     // This object guards the following fields.
-
-    /** The answers that can be ended, the oldest one first. */
-    private final Set<Answer> answers = new LinkedHashSet<>();
 
     /** Without the answer that exceeds the budget. */
     private long answerBytes;
 
     private @Nullable Answer exceeding;
-    private long nextWarning;
 
     /** {@code nanos} is a monotonic clock. */
     public MemoryBudget(long heapBytes, LongSupplier nanos) {
         this.heapBytes = heapBytes;
-        this.nanos = nanos;
         this.earlierStates = new EarlierStates(heapBytes / 4, heapBytes / 32, () -> stateBytes.getAsLong());
-        this.nextWarning = nanos.getAsLong();
+        this.holders = new Holders(nanos);
+        this.shortages = new Shortages(nanos);
     }
 
     /** From now on the budget follows this size of the state. */
@@ -75,21 +81,50 @@ public final class MemoryBudget {
     }
 
     /**
-     * The size of the budget. A quarter of the heap remains for the log and the garbage collector. The state counts one and a half
-     * times, because the node derives indexes from it, and because readers hold parts of earlier states.
+     * The size of the budget. A quarter of the heap remains for the log and the garbage collector. The state counts one
+     * and a half times, because the node derives data from it.
      */
     public long capacity() {
         return Math.max(heapBytes / 16, heapBytes / 4 * 3 - stateBytes.getAsLong() / 2 * 3);
     }
 
-    /** The memory that clients and answers have now. Caches are not included. */
-    public synchronized long used() {
-        return clientBytes.get() + answerBytes + (exceeding == null ? 0 : exceeding.bytes);
+    /** The memory that clients, requests and answers have now. Caches are not included. */
+    public long used() {
+        return used(Use.CLIENTS) + used(Use.REQUESTS) + used(Use.ANSWERS);
     }
 
-    /** The one cache of the node, which has an eighth of the budget. */
+    /** The part of the budget that one use has now. */
+    public synchronized long used(Use use) {
+        return switch (use) {
+            case CLIENTS -> clientBytes.get();
+            case REQUESTS -> requestBytes.get();
+            case ANSWERS -> answerBytes + (exceeding == null ? 0 : exceeding.bytes);
+            case CACHES -> cacheBytes();
+        };
+    }
+
+    /** Without the derived data for which {@link #capacity} has set memory aside. */
+    private long cacheBytes() {
+        return cache.bytes() + Math.max(0, derived.bytes() - stateBytes.getAsLong() / 2);
+    }
+
+    /** The cache for the lists of the bridges. */
     public BoundedCache cache() {
         return cache;
+    }
+
+    private long cacheRoom() {
+        return pressure == Pressure.NONE ? capacity() / 8 : 2L * SMALL_ANSWER_BYTES;
+    }
+
+    /** The bound for the overview of the fleet. */
+    public DerivedData derived() {
+        return derived;
+    }
+
+    private long derivedRoom() {
+        long free = heapBytes / 4 * 3 - stateBytes.getAsLong() - clientBytes.get() - requestBytes.get() - cache.bytes();
+        return pressure == Pressure.NONE ? Math.max(heapBytes / 16, free) : heapBytes / 128;
     }
 
     /** The bound for readers that hold a state while it changes. */
@@ -97,53 +132,81 @@ public final class MemoryBudget {
         return earlierStates;
     }
 
+    /** The calls that can be evicted. */
+    public Holders holders() {
+        return holders;
+    }
+
+    /** The demands that have found no memory. */
+    public Shortages shortages() {
+        return shortages;
+    }
+
     /** The heap of the node. */
     public long heapBytes() {
         return heapBytes;
     }
 
-    /** Takes memory for something that stays: a connection, a stream, a watch or a waiter. Returns null if there is no room. */
+    /** Takes memory for a connection, a stream, a watch or a waiter. Returns null if there is no room. */
     public @Nullable Share forClient(long bytes) {
-        return take(clientBytes, bytes, capacity() / 4 * 3);
-    }
-
-    /** Takes memory for a short call or a renewal. These go on when no further client is admitted. Returns null if there is no room. */
-    public @Nullable Share forCall(long bytes) {
-        return take(clientBytes, bytes, capacity());
+        long sixteenth = capacity() / 16;
+        long limit = Math.min(12 * sixteenth, 15 * sixteenth - requestBytes.get());
+        return take(Use.CLIENTS, clientBytes, bytes, pressure == Pressure.CRITICAL ? 0 : limit);
     }
 
     /**
-     * Takes memory for a parsed request. Large requests have at most half of the budget, and leave room for short calls. Returns null if
-     * there is no room.
+     * Takes memory for a short call or a renewal. These go on when no further client is admitted. Returns null if there
+     * is no room.
      */
+    public @Nullable Share forCall(long bytes) {
+        return take(Use.CLIENTS, clientBytes, bytes, capacity() - requestBytes.get());
+    }
+
+    /** Takes memory for a request whose owner limits the time itself. Returns null if there is no room. */
     public @Nullable Share forRequest(long bytes) {
+        return bytes <= SHORT_CALL_BYTES ? forCall(bytes) : take(Use.REQUESTS, requestBytes, bytes, requestRoom(bytes));
+    }
+
+    /** Takes memory for a request, and adds it to the {@link Holders}. Returns null if there is no room. */
+    public @Nullable Share forRequest(long bytes, Runnable evict) {
+        Share share = forRequest(bytes);
+        return share == null || bytes <= SHORT_CALL_BYTES ? share : share.and(holders.add(bytes, evict));
+    }
+
+    /**
+     * Like {@link #forRequest(long, Runnable)} for a frame of a session. Frames also carry renewals, so they keep some
+     * room while the circuit breaker is open.
+     */
+    public @Nullable Share forFrame(long bytes, Runnable evict) {
+        if (pressure == Pressure.NONE || bytes <= SHORT_CALL_BYTES) {
+            return forRequest(bytes, evict);
+        }
+        Share share = take(Use.REQUESTS, requestBytes, bytes, Math.max(requestRoom(bytes), heapBytes / 32));
+        return share == null ? null : share.and(holders.add(bytes, evict));
+    }
+
+    /** Large requests have at most half of the budget. They leave room for small ones, and those for connections. */
+    private long requestRoom(long bytes) {
+        long sixteenth = capacity() / 16;
         if (bytes <= SMALL_REQUEST_BYTES) {
-            return forCall(bytes);
+            return pressure == Pressure.CRITICAL ? 0 : Math.min(9 * sixteenth, 14 * sixteenth - clientBytes.get());
         }
-        Share ofRequests = take(largeRequestBytes, bytes, capacity() / 2);
-        if (ofRequests == null) {
-            return null;
-        }
-        Share ofAll = take(clientBytes, bytes, capacity() / 8 * 7);
-        if (ofAll == null) {
-            ofRequests.close();
-            return null;
-        }
-        return () -> {
-            ofRequests.close();
-            ofAll.close();
-        };
+        long free = 13 * sixteenth - clientBytes.get() - Math.min(cacheBytes(), 8 * sixteenth);
+        return pressure == Pressure.NONE ? Math.min(8 * sixteenth, Math.max(sixteenth, free)) : 0;
     }
 
     /** Whether the room for requests runs short. A client that can be slowed down should be, before any is refused. */
     public boolean isTight() {
-        return largeRequestBytes.get() > capacity() / 4 || clientBytes.get() > capacity() / 2;
+        long requests = requestBytes.get();
+        return pressure != Pressure.NONE
+                || requests > capacity() / 4
+                || clientBytes.get() + requests + cacheBytes() > capacity() / 2;
     }
 
-    private @Nullable Share take(AtomicLong used, long bytes, long limit) {
+    private @Nullable Share take(Use use, AtomicLong used, long bytes, long limit) {
         if (used.addAndGet(bytes) > limit) {
             used.addAndGet(-bytes);
-            warn("clients");
+            onRefusal(use);
             return null;
         }
         AtomicLong held = new AtomicLong(bytes);
@@ -152,30 +215,32 @@ public final class MemoryBudget {
 
     /** Takes memory for an answer whose owner limits the time itself. Returns null if there is no room. */
     public @Nullable Share forAnswer(long bytes) {
-        return forAnswer(bytes, () -> {});
-    }
-
-    /**
-     * Takes memory for an answer. Returns null if there is no room.
-     *
-     * @param end has to end the answer. Runs at most once, on any thread, when a demand finds no room after {@link #STALL_TIMEOUT}
-     */
-    public @Nullable Share forAnswer(long bytes, Runnable end) {
-        Answer answer = new Answer(bytes, end);
+        Answer answer = new Answer(bytes);
         if (add(answer, false)) {
             return answer;
         }
-        endOverdue();
+        onRefusal(Use.ANSWERS);
         return null;
     }
 
-    /** Like {@link #forAnswer(long, Runnable)} for an answer that cannot be refused, such as the result of a write. */
-    public Share force(long bytes, Runnable end) {
-        Answer answer = new Answer(bytes, end);
+    /** Takes memory for an answer, and adds it to the {@link Holders}. Returns null if there is no room. */
+    public @Nullable Share forAnswer(long bytes, Runnable evict) {
+        Share share = forAnswer(bytes);
+        return share == null ? null : share.and(holders.add(bytes, evict));
+    }
+
+    /** Like {@link #forAnswer(long)} for memory that cannot be refused, such as the result of a write. */
+    public Share force(long bytes) {
+        Answer answer = new Answer(bytes);
         if (!add(answer, true)) {
-            endOverdue();
+            holders.evictOverdue();
         }
         return answer;
+    }
+
+    /** Like {@link #forAnswer(long, Runnable)} for memory that cannot be refused. */
+    public Share force(long bytes, Runnable evict) {
+        return force(bytes).and(holders.add(bytes, evict));
     }
 
     /** Whether an answer of this size would be admitted now. */
@@ -189,56 +254,62 @@ public final class MemoryBudget {
     private synchronized boolean add(Answer answer, boolean isForced) {
         long capacity = capacity();
         boolean isSmall = answer.bytes <= SMALL_ANSWER_BYTES;
-        long left = Math.max(capacity / 8, capacity - clientBytes.get() - cache.bytes());
-        boolean fits = answerBytes + answer.bytes <= (isSmall ? left : left - capacity / 16);
-        if (!fits && exceeding == null && !isSmall) {
+        boolean isAllowed = isSmall || pressure == Pressure.NONE;
+        long left = Math.max(capacity / 8, capacity - clientBytes.get() - requestBytes.get() - cacheBytes());
+        boolean fits = isAllowed && answerBytes + answer.bytes <= (isSmall ? left : left - capacity / 16);
+        if (!fits && isAllowed && exceeding == null && !isSmall) {
             exceeding = answer;
-            answers.add(answer);
             return true;
         }
         if (fits || isForced) {
             answerBytes += answer.bytes;
-            answers.add(answer);
         }
         return fits;
     }
 
-    private void endOverdue() {
-        warn("answers");
-        takeOverdue().forEach(answer -> answer.end.run());
+    private void onRefusal(Use use) {
+        shortages.onRefusal(use, this::describe);
+        holders.evictOverdue();
     }
 
-    private synchronized List<Answer> takeOverdue() {
-        long now = nanos.getAsLong();
-        List<Answer> overdue = answers.stream()
-                .takeWhile(answer -> now - answer.since >= STALL_TIMEOUT.toNanos())
-                .toList();
-        overdue.forEach(answers::remove);
-        return overdue;
+    private String describe() {
+        return Stream.of(Use.values())
+                .map(use -> use.label() + " have " + used(use))
+                .collect(Collectors.joining(
+                        ", ",
+                        "of a budget of " + capacity() + " bytes, ",
+                        pressure == Pressure.NONE ? "" : ", and the memory circuit breaker is open"));
     }
 
-    /** A refused connection gets no error, so the log has to tell. */
-    private synchronized void warn(String use) {
-        long now = nanos.getAsLong();
-        if (now - nextWarning >= 0) {
-            nextWarning = now + WARNING_INTERVAL_NANOS;
-            LOG.warn(
-                    "the memory for {} is used up, so further ones wait or are refused: the budget is {} bytes, clients have {}, and answers {};"
-                            + " if this lasts, raise MUSTER_HEAP",
-                    use,
-                    capacity(),
-                    clientBytes.get(),
-                    used() - clientBytes.get());
+    Pressure pressure() {
+        return pressure;
+    }
+
+    /** Also empties the cache when the pressure ends, because entries remember that a list was too long for it. */
+    void setPressure(Pressure measured) {
+        if (pressure != measured) {
+            pressure = measured;
+            cache.clear();
+            earlierStates.refuseLarge(measured != Pressure.NONE);
         }
+    }
+
+    /** Drops what can be computed again, and evicts calls of this size in all. No estimate is trusted to suffice. */
+    void shed(long bytes) {
+        derived.drop();
+        earlierStates.endLarge();
+        holders.evictLargest(bytes);
     }
 
     /** Returns the error for a demand that has found no room. {@code what} names it, such as "a further watch". */
     public Error refusal(String what) {
+        String why = pressure == Pressure.NONE
+                ? "its budget of " + capacity() + " bytes for clients and answers is used up"
+                : "its memory is nearly full, so its circuit breaker is open";
         return Error.newBuilder()
                 .setReason(Reason.REASON_LIMIT)
-                .setMessage(
-                        "this node has no memory for " + what + " now: its budget of " + capacity()
-                                + " bytes for clients and answers is used up; try again, use another node, or give this one a larger heap")
+                .setMessage("this node has no memory for " + what + " now: " + why
+                        + "; try again, use another node, or give this one a larger heap")
                 .setRetryAfterMillis(RETRY_AFTER_MILLIS)
                 .setTryAnotherNode(true)
                 .build();
@@ -256,13 +327,10 @@ public final class MemoryBudget {
 
     private final class Answer implements Share {
         private final long bytes;
-        private final Runnable end;
-        private final long since = nanos.getAsLong();
         private boolean isClosed;
 
-        Answer(long bytes, Runnable end) {
+        Answer(long bytes) {
             this.bytes = bytes;
-            this.end = end;
         }
 
         @Override
@@ -272,7 +340,6 @@ public final class MemoryBudget {
                     return;
                 }
                 isClosed = true;
-                answers.remove(this);
                 if (equals(exceeding)) {
                     exceeding = null;
                 } else {

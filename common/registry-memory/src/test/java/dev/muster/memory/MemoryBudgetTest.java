@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class MemoryBudgetTest {
     private static final long MB = 1 << 20;
@@ -52,6 +54,46 @@ final class MemoryBudgetTest {
         assertThat(budget.forAnswer(MB)).isNull();
         assertThat(budget.forCall(MB)).isNotNull();
         assertThat(budget.forAnswer(MemoryBudget.SMALL_ANSWER_BYTES)).isNotNull();
+    }
+
+    @Test
+    void largeRequestsKeepNoSmallRequestAndNoConnectionOut() {
+        assertThat(budget.forClient(60 * MB)).isNotNull();
+        assertThat(budget.forRequest(96 * MB)).isNotNull();
+
+        assertThat(budget.forRequest(MB)).isNull();
+        assertThat(budget.forRequest(MemoryBudget.SMALL_REQUEST_BYTES)).isNotNull();
+        assertThat(budget.forClient(MB)).isNotNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void eachKindOfRefusalIsCountedAndEvictsOverdueRequests(Use use) {
+        List<String> evicted = new ArrayList<>();
+        assertThat(budget.forAnswer(500 * MB)).isNotNull();
+        assertThat(budget.forRequest(MB, () -> evicted.add("waiting"))).isNotNull();
+        Objects.requireNonNull(budget.forRequest(MB, () -> evicted.add("answered")))
+                .close();
+        nanos.addAndGet(MemoryBudget.STALL_TIMEOUT.toNanos());
+
+        boolean isAdmitted = switch (use) {
+            case CLIENTS -> budget.forClient(500 * MB) != null;
+            case REQUESTS -> budget.forRequest(500 * MB) != null;
+            case ANSWERS -> budget.hasRoomFor(500 * MB);
+            case CACHES -> budget.derived().reserve(500 * MB);
+        };
+
+        assertThat(isAdmitted).isFalse();
+        assertThat(evicted).containsExactly("waiting");
+        assertThat(budget.shortages().refusals(use)).isOne();
+    }
+
+    @Test
+    void onlyFailuresForLackOfMemoryCountAsFailedAllocations() {
+        budget.shortages().onFailure(new IllegalStateException("closed"));
+        budget.shortages().onFailure(new IllegalStateException(new OutOfMemoryError("direct")));
+
+        assertThat(budget.shortages().failedAllocations()).isOne();
     }
 
     @Test

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.fleet;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
+import com.google.common.collect.Streams;
 import com.google.common.primitives.ImmutableIntArray;
+import dev.muster.core.collect.HeapBytes;
 import dev.muster.core.name.ServiceName;
 import dev.muster.v1.Condition;
 import java.util.List;
@@ -12,8 +16,11 @@ import java.util.List;
  * @param isComplete whether it knows all losses of the last day
  */
 public record Census(long revision, boolean isComplete, List<Row<ServiceName>> services, List<Row<String>> hosts) {
-    /** With its counts, and with a name that the state has dropped meanwhile. */
-    private static final int ROW_BYTES = 256;
+    /** A row and its place in a list. Most rows share their counts. */
+    private static final int ROW_BYTES = 32;
+
+    /** The name of a service without its texts. */
+    private static final int NAME_BYTES = 24;
 
     private static final int STATES = InstanceState.values().length;
 
@@ -21,11 +28,11 @@ public record Census(long revision, boolean isComplete, List<Row<ServiceName>> s
     public record Row<N>(N name, Condition condition, ImmutableIntArray counts) {
         // Justification: the index is never stored.
         @SuppressWarnings("EnumOrdinal")
-        private static <N> Row<N> of(VisibleFleet view, Tally<N> tally) {
+        private static <N> Row<N> of(VisibleFleet view, Tally<N> tally, Interner<ImmutableIntArray> shared) {
             int[] counts = new int[STATES];
             tally.items().forEach(item -> counts[InstanceState.of(view, item).ordinal()]++);
             counts[InstanceState.LOST.ordinal()] = tally.counts().getLost();
-            return new Row<>(tally.name(), tally.condition(), ImmutableIntArray.copyOf(counts));
+            return new Row<>(tally.name(), tally.condition(), shared.intern(ImmutableIntArray.copyOf(counts)));
         }
 
         // Justification: the index is never stored.
@@ -38,12 +45,13 @@ public record Census(long revision, boolean isComplete, List<Row<ServiceName>> s
     /** Counts what the caller may read. */
     public static Census of(VisibleFleet view) {
         List<Tally<ServiceName>> services = view.services(name -> true);
+        Interner<ImmutableIntArray> shared = Interners.newStrongInterner();
         return new Census(
                 view.header().getRevision(),
                 view.journal().coverage().getComplete(),
-                services.stream().map(service -> Row.of(view, service)).toList(),
-                HostList.hosts(view, services, "").stream()
-                        .map(host -> Row.of(view, host))
+                services.stream().map(service -> Row.of(view, service, shared)).toList(),
+                Streams.stream(new HostTallies(view, services, ""))
+                        .map(host -> Row.of(view, host, shared))
                         .toList());
     }
 
@@ -52,7 +60,15 @@ public record Census(long revision, boolean isComplete, List<Row<ServiceName>> s
         return of(view.unrestricted());
     }
 
+    /** Includes the names, which the state may drop meanwhile. */
     public long heapBytes() {
-        return (long) ROW_BYTES * (services.size() + hosts.size());
+        long bytes = (long) ROW_BYTES * (services.size() + hosts.size());
+        for (Row<ServiceName> row : services) {
+            bytes += (long) NAME_BYTES
+                    + HeapBytes.name(row.name().namespace())
+                    + HeapBytes.name(row.name().service());
+        }
+        return bytes
+                + hosts.stream().mapToLong(row -> HeapBytes.name(row.name())).sum();
     }
 }

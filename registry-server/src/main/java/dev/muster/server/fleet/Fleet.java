@@ -2,8 +2,10 @@
 package dev.muster.server.fleet;
 
 import dev.muster.core.RegistryState;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.replica.Statuses;
 import dev.muster.server.task.EventLoop;
 import dev.muster.v1.Reason;
 import java.lang.ref.SoftReference;
@@ -25,16 +27,25 @@ import java.util.function.Supplier;
  * is new. When nobody has asked for a while, it forgets everything. So writes and idle nodes pay nothing, and nothing has to be
  * recovered after a restart.
  *
+ * <p>The history, the {@link Inventory} and the tallies of an answer count in the budget while they grow. Without room a
+ * request is refused.
+ *
  * <p>Thread-safe. The fields are confined to the loop.
  */
 public final class Fleet {
     static final Duration KEEP = Duration.ofMinutes(10);
     static final int MAX_OPEN_REQUESTS = 256;
 
+    // What the computation of an answer needs at most for each instance at a host, each service, and each loss.
+    private static final int PLACEMENT_BYTES = 72;
+    private static final int SERVICE_BYTES = 160;
+    private static final int LOSS_BYTES = 480;
+
     private final Supplier<RegistryState> newest;
     private final EventHistory history;
     private final EventLoop loop;
     private final LongSupplier wallMillis;
+    private final MemoryBudget budget;
     private final Semaphore openRequests = new Semaphore(MAX_OPEN_REQUESTS);
 
     private record Round(RegistryState state, Inventory inventory) {}
@@ -42,7 +53,7 @@ public final class Fleet {
     /** The requests for the next round. */
     private final List<CompletableFuture<Round>> waiting = new ArrayList<>();
 
-    private FleetHistory journal = new FleetHistory();
+    private FleetHistory journal;
 
     /** Between rounds it holds instances that may be long gone, so the garbage collector may take it. */
     private SoftReference<Inventory> inventory = new SoftReference<>(new Inventory());
@@ -53,11 +64,19 @@ public final class Fleet {
     private boolean wasUsed;
 
     /** The loop should have no other work, because an answer examines all instances. */
-    public Fleet(Supplier<RegistryState> newest, EventHistory history, EventLoop loop, LongSupplier wallMillis) {
+    public Fleet(
+            Supplier<RegistryState> newest,
+            EventHistory history,
+            EventLoop loop,
+            LongSupplier wallMillis,
+            MemoryBudget budget) {
         this.newest = newest;
         this.history = history;
         this.loop = loop;
         this.wallMillis = wallMillis;
+        this.budget = budget;
+        this.journal = FleetHistory.forHeap(budget.heapBytes());
+        budget.derived().droppedBy(() -> loop.execute(this::forget));
     }
 
     /**
@@ -96,13 +115,30 @@ public final class Fleet {
         var unused = read.whenComplete((decoded, failure) -> {
             if (failure == null) {
                 round.forEach(turn -> turn.complete(new Round(state, decoded)));
+                budget.derived().keep(journal.heapBytes() + decoded.heapBytes());
             } else {
-                journal = new FleetHistory();
+                forgetAfter(failure);
                 round.forEach(turn -> turn.completeExceptionally(failure));
             }
             isReading = false;
             loop.execute(this::beginRound);
         });
+    }
+
+    /** After a refusal the history stays if it fits, because reading a day of events takes long. */
+    private void forgetAfter(Throwable failure) {
+        inventory.clear();
+        boolean isRefusal = Statuses.error(failure).getReason() == Reason.REASON_LIMIT;
+        if (!isRefusal || !budget.derived().reserve(journal.heapBytes())) {
+            clear();
+        }
+    }
+
+    /** Throws if there is no room for the history and so many further bytes. */
+    private void reserve(long bytes) {
+        if (!budget.derived().reserve(journal.heapBytes() + bytes)) {
+            throw new ReplicaException(budget.refusal("the overview of all services and hosts"));
+        }
     }
 
     /** Starts over in a new epoch, and when the node has fetched events that were missing. */
@@ -119,19 +155,26 @@ public final class Fleet {
     }
 
     private CompletableFuture<Long> startOver(RegistryState state) {
-        journal = new FleetHistory();
+        journal = FleetHistory.forHeap(budget.heapBytes());
         epochId = state.epochId();
         return history.localBefore(state.clockMillis() - FleetHistory.DAY_MILLIS)
                 .thenApply(first -> Math.min(first, state.events().firstSequence()));
     }
 
     private void readFrom(long first, RegistryState state, CompletableFuture<Inventory> read) {
+        // The least that the round will need, so that a refusal comes before the work.
+        reserve((long) (Inventory.ITEM_BYTES + PLACEMENT_BYTES)
+                * state.catalog().instanceCount());
         long last = state.events().lastSequence();
         if (first > last) {
             journal.advance(state.clockMillis(), wallMillis.getAsLong());
             Inventory decoded = Objects.requireNonNullElseGet(inventory.get(), Inventory::new);
             inventory = new SoftReference<>(decoded);
-            decoded.update(state.catalog());
+            decoded.update(state.catalog(), this::reserve);
+            reserve(decoded.heapBytes()
+                    + PLACEMENT_BYTES * decoded.placements()
+                    + (long) SERVICE_BYTES * decoded.services()
+                    + (long) LOSS_BYTES * journal.losses().weight());
             read.complete(decoded);
             return;
         }
@@ -168,9 +211,21 @@ public final class Fleet {
         if (hasTimer) {
             loop.schedule(KEEP, this::forgetIfUnused);
         } else {
-            journal = new FleetHistory();
-            inventory.clear();
+            clear();
         }
+    }
+
+    /** A running round needs its data. It ends at its next step if that finds no room. */
+    private void forget() {
+        if (!isReading) {
+            clear();
+        }
+    }
+
+    private void clear() {
+        journal = FleetHistory.forHeap(budget.heapBytes());
+        inventory.clear();
+        budget.derived().keep(0);
     }
 
     private static ReplicaException unavailable(String reason) {

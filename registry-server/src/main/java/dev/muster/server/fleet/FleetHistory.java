@@ -21,7 +21,18 @@ final class FleetHistory {
     static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
 
     private static final int MAX_LOSSES = 50_000;
-    private static final int MAX_TRANSITIONS = 100_000;
+    private static final int TRANSITIONS_PER_LOSS = 2;
+
+    /** A heap of 512 MiB has the full history. */
+    private static final int HEAP_BYTES_PER_LOSS = (512 << 20) / MAX_LOSSES;
+
+    /** With a profile and a service of its own. */
+    private static final int LOSS_BYTES = 500;
+
+    private static final int TRANSITION_BYTES = 240;
+
+    /** The name of a service, and its part of the timeline. */
+    private static final int SERVICE_BYTES = 280;
 
     private final int maxLosses;
     private final Losses losses;
@@ -41,8 +52,10 @@ final class FleetHistory {
     /** When any maintenance has ended last. */
     private long maintenanceEndMillis;
 
-    FleetHistory() {
-        this(MAX_LOSSES, MAX_TRANSITIONS);
+    /** Returns an empty history whose bounds suit this heap. */
+    static FleetHistory forHeap(long heapBytes) {
+        int losses = (int) Math.min(MAX_LOSSES, heapBytes / HEAP_BYTES_PER_LOSS);
+        return new FleetHistory(losses, TRANSITIONS_PER_LOSS * losses);
     }
 
     FleetHistory(int maxLosses, int maxTransitions) {
@@ -154,6 +167,12 @@ final class FleetHistory {
                 ? gapReason
                 : "a node lists only the newest " + maxLosses + " losses, or fewer large ones";
         return coverage.setFromMillis(from).setLimit(limit).build();
+    }
+
+    long heapBytes() {
+        return (long) LOSS_BYTES * losses.weight()
+                + (long) TRANSITION_BYTES * timeline.weight()
+                + (long) SERVICE_BYTES * timeline.services();
     }
 
     /** Of the last event; 0 if there is none. */

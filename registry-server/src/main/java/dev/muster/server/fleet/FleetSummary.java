@@ -27,7 +27,7 @@ public final class FleetSummary {
         }
         Page<NameCount> namespaces =
                 NameCounts.byName(all.stream().map(service -> service.name().namespace()));
-        List<Tally<String>> hosts = HostList.hosts(view, services, request.getNamespace());
+        HostTallies hosts = new HostTallies(view, services, request.getNamespace());
         Page<LossGroup> groups = LossGroups.worst(view, request.getNamespace(), services, hosts);
         return SummarizeFleetResponse.newBuilder()
                 .setHeader(view.header())

@@ -6,6 +6,7 @@ import dev.muster.core.Locks;
 import dev.muster.core.catalog.Catalog;
 import dev.muster.core.catalog.InstanceRecord;
 import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.collect.HeapBytes;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.check.CheckState;
@@ -13,9 +14,13 @@ import dev.muster.v1.Instance;
 import dev.muster.v1.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The registered instances without locks, decoded as far as lists need it. Decodes only those that have changed. Not thread-safe. */
@@ -37,29 +42,60 @@ final class Inventory {
         }
     }
 
-    private record Decoded(ServiceEntry service, List<Item> items) {}
+    /** The instances of a service, their memory, and the sum of the hosts of each. */
+    private record Decoded(ServiceEntry service, List<Item> items, long heapBytes, long placements) {}
+
+    /** An item and its place in a list. */
+    static final int ITEM_BYTES = 36;
+
+    private static final int SERVICE_BYTES = 120;
+
+    /** The entry of a zone or a version in its interner and in the set of this class. */
+    private static final int LABEL_BYTES = 96;
+
+    private static final int ITEMS_PER_REPORT = 256;
 
     private final Map<ServiceName, Decoded> services = new HashMap<>();
     private Catalog catalog = Catalog.empty();
+    private long heapBytes;
+    private long placements;
 
     static boolean isLock(InstanceName name) {
         return name.service().namespace().equals(Locks.NAMESPACE) && name.id().equals(Locks.HOLDER);
     }
 
-    void update(Catalog newest) {
+    /** {@code reserve} gets the size while it grows, and may throw. The inventory is unusable then. */
+    void update(Catalog newest, LongConsumer reserve) {
         if (newest == catalog) {
             return;
         }
+        services.keySet().removeIf(name -> newest.service(name) == null);
+        heapBytes = services.values().stream().mapToLong(Decoded::heapBytes).sum();
+        Set<String> labels = new HashSet<>();
         for (ServiceEntry service : newest.services()) {
             Decoded known = services.get(service.name());
             if (known == null || known.service() != service) {
-                services.put(service.name(), decode(service));
+                heapBytes -= known == null ? 0 : known.heapBytes();
+                services.compute(
+                        service.name(), (name, old) -> service.size() == 0 ? null : decode(service, labels, reserve));
             }
         }
-        if (services.size() > newest.serviceCount()) {
-            services.keySet().removeIf(name -> newest.service(name) == null);
-        }
+        placements = services.values().stream().mapToLong(Decoded::placements).sum();
         catalog = newest;
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** The number of services with an instance. */
+    int services() {
+        return services.size();
+    }
+
+    /** The number of pairs of an instance and one of its hosts. */
+    long placements() {
+        return placements;
     }
 
     List<Item> of(ServiceName name) {
@@ -67,16 +103,35 @@ final class Inventory {
         return known == null ? List.of() : known.items();
     }
 
-    private Decoded decode(ServiceEntry service) {
-        IdentityHashMap<InstanceRecord, Item> known = new IdentityHashMap<>(service.size());
-        of(service.name()).forEach(item -> known.put(item.instance(), item));
+    /** Services share zones and versions, so each of the {@code labels} counts once in an update. */
+    private Decoded decode(ServiceEntry service, Set<String> labels, LongConsumer reserve) {
+        List<Item> before = of(service.name());
+        IdentityHashMap<InstanceRecord, Item> known = new IdentityHashMap<>(before.size());
+        before.forEach(item -> known.put(item.instance(), item));
         List<Item> items = new ArrayList<>(service.size());
+        long bytes = SERVICE_BYTES;
+        long hosts = 0;
         for (InstanceRecord instance : service.unordered()) {
+            if (items.size() % ITEMS_PER_REPORT == 0) {
+                reserve.accept(heapBytes + bytes);
+            }
             if (!isLock(instance.key())) {
-                items.add(known.computeIfAbsent(instance, Inventory::item));
+                Item item = Objects.requireNonNullElseGet(known.get(instance), () -> item(instance));
+                items.add(item);
+                bytes += bytesOf(item, labels);
+                hosts += item.profile().hosts().size();
             }
         }
-        return new Decoded(service, List.copyOf(items));
+        heapBytes += bytes;
+        return new Decoded(service, List.copyOf(items), bytes, hosts);
+    }
+
+    private static long bytesOf(Item item, Set<String> labels) {
+        int bytes = ITEM_BYTES + item.profile().heapBytes();
+        for (String label : List.of(item.profile().zone(), item.profile().version())) {
+            bytes += labels.add(label) ? LABEL_BYTES + HeapBytes.text(label) : 0;
+        }
+        return item.check() == null ? bytes : (long) bytes + HeapBytes.name(item.checkGroup());
     }
 
     private static Item item(InstanceRecord encoded) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Streams;
 import dev.muster.core.Limits;
 import dev.muster.core.name.ServiceName;
 import dev.muster.status.Trouble;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Groups the losses that count by their likely cause: a host that has lost several instances, or else their service. Stateless. */
@@ -39,34 +41,46 @@ final class LossGroups {
 
     /** The services and hosts are those of the namespace. */
     static Page<LossGroup> worst(
-            VisibleFleet view, String namespace, List<Tally<ServiceName>> services, List<Tally<String>> hosts) {
-        Map<ServiceName, Trouble> ofServices = withLosses(services);
-        Map<String, Trouble> ofHosts = withLosses(hosts);
-        List<LossGroup> groups = new ArrayList<>();
-        of(view, namespace).forEach((name, losses) -> {
-            List<Trouble> troubles = new ArrayList<>();
-            losses.forEach(loss ->
-                    troubles.add(requireNonNull(ofServices.get(loss.name().service()))));
-            if (name.startsWith(HOST)) {
-                troubles.add(requireNonNull(ofHosts.get(name.substring(HOST.length()))));
-            }
-            groups.add(describe(view, name, losses)
-                    .setCondition(Collections.min(troubles, Comparator.comparingLong(Trouble::rank))
-                            .condition())
-                    .setMinor(troubles.stream().allMatch(Trouble::isMinor))
-                    .build());
-        });
-        return Page.of(groups, LossGroups::place, "", Limits.DEFAULT_PAGE_SIZE, group -> group);
+            VisibleFleet view, String namespace, List<Tally<ServiceName>> services, HostTallies hosts) {
+        Map<String, List<Loss>> groups = of(view, namespace);
+        Map<ServiceName, Trouble> ofServices = troubles(services, name -> true);
+        Map<String, Trouble> ofHosts = troubles(hosts, host -> groups.containsKey(HOST + host));
+        return Page.of(
+                groups.entrySet(),
+                group -> place(view, group.getKey(), group.getValue()),
+                "",
+                Limits.DEFAULT_PAGE_SIZE,
+                group -> {
+                    String name = group.getKey();
+                    List<Trouble> troubles = new ArrayList<>();
+                    for (Loss loss : group.getValue()) {
+                        troubles.add(requireNonNull(ofServices.get(loss.name().service())));
+                    }
+                    if (name.startsWith(HOST)) {
+                        troubles.add(requireNonNull(ofHosts.get(name.substring(HOST.length()))));
+                    }
+                    Trouble worst = Collections.min(troubles, Comparator.comparingLong(Trouble::rank));
+                    return describe(view, name, group.getValue())
+                            .setCondition(worst.condition())
+                            .setMinor(troubles.stream().allMatch(Trouble::isMinor))
+                            .build();
+                });
     }
 
-    private static <N> Map<N, Trouble> withLosses(List<Tally<N>> all) {
-        return all.stream()
-                .filter(each -> !each.losses().isEmpty())
+    /** Returns the trouble of those that have losses and are needed. */
+    private static <N> Map<N, Trouble> troubles(Iterable<Tally<N>> all, Predicate<N> isNeeded) {
+        return Streams.stream(all)
+                .filter(each -> !each.losses().isEmpty() && isNeeded.test(each.name()))
                 .collect(Collectors.toMap(Tally::name, Tally::trouble));
     }
 
-    private static Place place(LossGroup group) {
-        return new Place(-((long) group.getServicesDown() << Integer.SIZE) - group.getLost(), group.getGroup());
+    private static Place place(VisibleFleet view, String name, List<Loss> losses) {
+        long servicesDown = losses.stream()
+                .map(loss -> loss.name().service())
+                .distinct()
+                .filter(view::isDown)
+                .count();
+        return new Place(-(servicesDown << Integer.SIZE) - losses.size(), name);
     }
 
     private static LossGroup.Builder describe(VisibleFleet view, String name, List<Loss> losses) {

@@ -143,6 +143,11 @@ final class Losses {
         }
     }
 
+    /** The number of losses, of which large ones count several times. */
+    int weight() {
+        return weight;
+    }
+
     /** The time of the newest loss for which there was no room; 0 if none. */
     long droppedUntil() {
         return droppedUntil;

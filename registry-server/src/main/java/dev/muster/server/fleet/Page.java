@@ -2,10 +2,11 @@
 package dev.muster.server.fleet;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import com.google.protobuf.Message;
 import dev.muster.core.Limits;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -21,11 +22,11 @@ record Page<M extends Message>(List<M> entries, String nextToken, int total) {
 
     /** Returns the entries after the token. Sorts and describes no others. */
     static <T, M extends Message> Page<M> of(
-            Collection<T> all, Function<T, Place> place, String token, int pageSize, Function<T, M> describe) {
+            Iterable<T> all, Function<T, Place> place, String token, int pageSize, Function<T, M> describe) {
         int size = pageSize == 0 ? Limits.DEFAULT_PAGE_SIZE : pageSize;
         Place after = token.isEmpty() ? new Place(Long.MIN_VALUE, "") : Place.parse(token);
         Comparator<Placed<T>> order = Comparator.comparing(Placed::place);
-        List<Placed<T>> first = all.stream()
+        List<Placed<T>> first = Streams.stream(all)
                 .map(entry -> new Placed<>(place.apply(entry), entry))
                 .filter(each -> each.place().compareTo(after) > 0)
                 .collect(Comparators.least(size + 1, order));
@@ -33,12 +34,12 @@ record Page<M extends Message>(List<M> entries, String nextToken, int total) {
         int bytes = 0;
         for (Placed<T> each : first) {
             if (entries.size() == size || bytes > Limits.MAX_FRAME_BYTES) {
-                return new Page<>(entries, first.get(entries.size() - 1).place().toToken(), all.size());
+                return new Page<>(entries, first.get(entries.size() - 1).place().toToken(), Iterables.size(all));
             }
             M described = describe.apply(each.entry());
             entries.add(described);
             bytes += described.getSerializedSize();
         }
-        return new Page<>(entries, "", all.size());
+        return new Page<>(entries, "", Iterables.size(all));
     }
 }

@@ -7,9 +7,11 @@ import dev.muster.core.collect.HeapBytes;
 import dev.muster.core.name.HostNames;
 import dev.muster.v1.Instance;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Where an instance runs, and what. Equal profiles are shared. Immutable.
+ * Where an instance runs, and what. Equal profiles are mostly shared. Immutable.
  *
  * @param hosts the different hosts of its endpoints, in canonical form
  */
@@ -17,7 +19,13 @@ record Profile(List<String> hosts, String zone, String version) {
     static final Profile UNKNOWN = new Profile(List.of(), "", "");
 
     private static final int BYTES_PER_WEIGHT = 256;
-    private static final Interner<Profile> SHARED = Interners.newWeakInterner();
+
+    /** The record and its list. */
+    private static final int OBJECT_BYTES = 48;
+
+    /** Recent small profiles. An interner would add a third to each profile of a fleet in which all differ. */
+    private static final AtomicReferenceArray<@Nullable Profile> RECENT = new AtomicReferenceArray<>(4_096);
+
     private static final Interner<String> LABELS = Interners.newWeakInterner();
 
     static Profile of(Instance instance) {
@@ -27,7 +35,24 @@ record Profile(List<String> hosts, String zone, String version) {
                 .toList();
         String zone = LABELS.intern(instance.getZone());
         String version = LABELS.intern(instance.getVersion());
-        return SHARED.intern(new Profile(List.copyOf(hosts), zone, version));
+        return new Profile(List.copyOf(hosts), zone, version).shared();
+    }
+
+    private Profile shared() {
+        int slot = Math.floorMod(hashCode(), RECENT.length());
+        Profile recent = RECENT.get(slot);
+        if (recent != null && recent.equals(this)) {
+            return recent;
+        }
+        if (weightWith(0) == 1) {
+            RECENT.set(slot, this);
+        }
+        return this;
+    }
+
+    /** The memory of a profile that is not shared, without zone and version. */
+    int heapBytes() {
+        return OBJECT_BYTES + hosts.stream().mapToInt(HeapBytes::name).sum();
     }
 
     /**

@@ -2,6 +2,7 @@
 package dev.muster.server.fleet;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import dev.muster.core.name.ServiceName;
 import dev.muster.server.check.CheckState;
@@ -80,13 +81,17 @@ record Tally<N>(
         }
     }
 
-    static <N> ConditionCounts conditions(List<Tally<N>> all) {
+    static <N> ConditionCounts conditions(Iterable<Tally<N>> all) {
         Multiset<Condition> conditions = HashMultiset.create();
-        all.forEach(each -> conditions.add(each.condition()));
         Multiset<Condition> minor = HashMultiset.create();
-        all.stream().filter(Tally::isMinor).forEach(each -> minor.add(each.condition()));
+        for (Tally<N> each : all) {
+            conditions.add(each.condition());
+            if (each.isMinor()) {
+                minor.add(each.condition());
+            }
+        }
         return ConditionCounts.newBuilder()
-                .setTotal(all.size())
+                .setTotal(conditions.size())
                 .setDown(conditions.count(Condition.CONDITION_DOWN))
                 .setDegraded(conditions.count(Condition.CONDITION_DEGRADED))
                 .setHealthy(conditions.count(Condition.CONDITION_HEALTHY))
@@ -97,11 +102,9 @@ record Tally<N>(
     }
 
     /** Returns those in one of the conditions; all if there is none. */
-    static <N> List<Tally<N>> select(List<Tally<N>> all, List<Condition> conditions) {
+    static <N> Iterable<Tally<N>> select(Iterable<Tally<N>> all, List<Condition> conditions) {
         Set<Condition> wanted = Set.copyOf(conditions);
-        return wanted.isEmpty()
-                ? all
-                : all.stream().filter(each -> wanted.contains(each.condition())).toList();
+        return wanted.isEmpty() ? all : Iterables.filter(all, each -> wanted.contains(each.condition()));
     }
 
     Condition condition() {

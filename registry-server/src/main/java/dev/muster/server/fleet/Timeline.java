@@ -52,6 +52,16 @@ final class Timeline {
         }
     }
 
+    /** The number of transitions, of which large ones count several times. */
+    int weight() {
+        return weight;
+    }
+
+    /** The number of services with a transition. */
+    int services() {
+        return byService.size();
+    }
+
     /** All transitions after this time are known. */
     long knownFrom() {
         return knownFrom;

@@ -60,12 +60,13 @@ public final class Exchange {
     private final HttpVersion version;
     private final HttpHeaders headers;
     private final QueryStringDecoder target;
-    private final byte[] body;
+
     private final LocalCaller caller;
     private final Transfers transfers;
     private final ResponseWriter writer;
     private final Runnable onEnd;
 
+    private byte @Nullable [] body;
     private boolean keepAlive;
     private boolean ended;
     private Runnable endTransfer = () -> {};
@@ -123,7 +124,12 @@ public final class Exchange {
 
     /** The body as text. Throws a {@link Rejection} if it is not in the character set that the client declares. */
     String body() {
-        return RequestBody.decode(body, headers);
+        return RequestBody.decode(Objects.requireNonNull(body, "the handler has returned"), headers);
+    }
+
+    /** The handler has returned. A request that waits keeps only what was parsed. */
+    void dropBody() {
+        body = null;
     }
 
     LocalCaller caller() {
@@ -162,6 +168,12 @@ public final class Exchange {
 
     private static boolean isShort(Body body) {
         return body instanceof Body.Whole whole && whole.bytes().size() <= Chunker.CHUNK_BYTES;
+    }
+
+    /** Sends a response of a bounded size that must not be refused for lack of memory. */
+    void respondAlways(Response response) {
+        respondAtOnce(
+                response.encodedFor(header(HttpHeaderNames.ACCEPT_ENCODING).orElse("")));
     }
 
     private void respondAtOnce(Response response) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.rpc.access.LocalCaller;
 import dev.muster.server.tls.CertificateGuard;
 import dev.muster.server.tls.PeerCertificate;
@@ -34,15 +35,19 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final OriginCheck hosts;
     private final Router router;
     private final RequestTimeout timeout;
+    private final RequestMemory memory;
     private final Transfers transfers;
     private @Nullable Exchange current;
+    private MemoryBudget.Share currentShare = MemoryBudget.Share.NONE;
     private boolean refused;
 
-    HttpConnection(OriginCheck hosts, Router router, RequestTimeout timeout, Transfers transfers) {
+    HttpConnection(
+            OriginCheck hosts, Router router, RequestTimeout timeout, RequestMemory memory, Transfers transfers) {
         this.transfers = transfers;
         this.hosts = hosts;
         this.router = router;
         this.timeout = timeout;
+        this.memory = memory;
     }
 
     @Override
@@ -67,6 +72,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         Exchange exchange = new Exchange(
                 context.channel(), request, caller(context, request, tls), transfers, () -> finished(context));
         current = exchange;
+        currentShare = memory.take().and(evictable(context, request));
         try {
             exchange.checkTarget();
             Optional<Response> refusal = MonitoringRoutes.isProbe(exchange.rawPath())
@@ -75,7 +81,19 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             refusal.ifPresentOrElse(exchange::respond, () -> router.handle(exchange));
         } catch (RuntimeException failure) {
             exchange.fail(failure);
+        } finally {
+            exchange.dropBody();
         }
+    }
+
+    /** Closing the connection is true for any state of the exchange: it leaves the outcome of a write unknown. */
+    private MemoryBudget.Share evictable(ChannelHandlerContext context, FullHttpRequest request) {
+        long bytes = RequestMemory.headBytes(request) + request.content().readableBytes();
+        return bytes <= RequestMemory.FREE_BYTES
+                ? MemoryBudget.Share.NONE
+                : transfers.budget().holders().add(bytes, () -> {
+                    var unused = context.close();
+                });
     }
 
     private static LocalCaller caller(
@@ -126,6 +144,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private void finished(ChannelHandlerContext context) {
         current = null;
+        currentShare.close();
         timeout.awaitRequest(context);
     }
 
@@ -134,7 +153,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         if (event == RequestAggregator.TOO_LARGE) {
             refuse(context, RequestAggregator.tooLarge());
         } else if (event == RequestMemory.NO_ROOM) {
-            refuse(context, ErrorBody.of(transfers.budget().refusal("the body of this request")));
+            refuse(context, ErrorBody.of(transfers.budget().refusal("this request")));
         } else if (event == RequestTimeout.SLOW_REQUEST) {
             refuse(
                     context,
@@ -152,12 +171,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         if (current != null) {
             current.cancel();
         }
+        currentShare.close();
         super.channelInactive(context);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("an HTTP connection has failed", cause);
+        transfers.budget().shortages().onFailure(cause);
         var unused = context.close();
     }
 }

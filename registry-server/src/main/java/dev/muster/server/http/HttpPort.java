@@ -82,6 +82,7 @@ public final class HttpPort implements AutoCloseable {
             @Override
             protected void initChannel(SocketChannel connection) {
                 RequestTimeout timeout = new RequestTimeout();
+                RequestMemory memory = new RequestMemory(budget);
                 tls.httpPort().ifPresent(connection.pipeline()::addLast);
                 connection
                         .pipeline()
@@ -90,9 +91,9 @@ public final class HttpPort implements AutoCloseable {
                                 new HttpServerCodec(new HttpDecoderConfig()
                                         .setMaxInitialLineLength(MAX_LINE_BYTES)
                                         .setMaxHeaderSize(MAX_HEADER_BYTES)),
-                                new RequestMemory(budget),
+                                memory,
                                 new RequestAggregator(),
-                                new HttpConnection(rules, router, timeout, transfers));
+                                new HttpConnection(rules, router, timeout, memory, transfers));
             }
         });
     }

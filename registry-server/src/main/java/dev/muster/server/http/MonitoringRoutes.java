@@ -85,7 +85,7 @@ final class MonitoringRoutes {
         try {
             RENDERER.execute(() -> {
                 try {
-                    exchange.respond(render(exchange, metrics));
+                    exchange.respondAlways(render(exchange, metrics));
                 } catch (RuntimeException failure) {
                     exchange.fail(failure);
                 }

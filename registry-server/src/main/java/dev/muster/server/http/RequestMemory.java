@@ -3,39 +3,60 @@ package dev.muster.server.http;
 
 import dev.muster.core.Limits;
 import dev.muster.memory.MemoryBudget;
+import dev.muster.memory.MemoryBudget.Share;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
 
-/** Counts the body of a request in the budget while it arrives. Confined to the thread of its connection. */
+/**
+ * Counts a request in the budget while it arrives, and hands the share to its exchange. Confined to the thread of its
+ * connection.
+ */
 final class RequestMemory extends ChannelInboundHandlerAdapter {
-    /** The user event for a body that has found no room. Nothing further is passed on. */
+    /** The user event for a request that has found no room. Nothing further is passed on. */
     static final Object NO_ROOM = new Object();
 
-    /** Renewals and most registrations are shorter, and are never refused here. */
-    private static final int FREE_BYTES = 4 * 1024;
+    /** Renewals and most registrations are smaller, and are never refused here. */
+    static final int FREE_BYTES = 8 * 1024;
+
+    /** The objects of a header or a parameter, without their characters. */
+    private static final int ENTRY_BYTES = 128;
 
     private final MemoryBudget budget;
-    private final List<MemoryBudget.Share> shares = new ArrayList<>(0);
-    private long received;
-    private long counted;
+    private Share share = Share.NONE;
+    private long headBytes;
+    private long bodyBytes;
+    private long countedBytes = FREE_BYTES;
     private boolean isRefused;
 
     RequestMemory(MemoryBudget budget) {
         this.budget = budget;
     }
 
+    /** Returns the memory of the request line and the headers. The URL is kept in encoded and in decoded form. */
+    static long headBytes(HttpRequest request) {
+        long parameters = request.uri().chars().filter(each -> each == '&').count();
+        long bytes = 2L * request.uri().length() + ENTRY_BYTES * parameters;
+        for (var headers = request.headers().iteratorCharSequence(); headers.hasNext(); ) {
+            Map.Entry<CharSequence, CharSequence> header = headers.next();
+            bytes += (long) ENTRY_BYTES
+                    + header.getKey().length()
+                    + header.getValue().length();
+        }
+        return bytes;
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (!isRefused
-                && message instanceof HttpContent content
-                && !count(content.content().readableBytes())) {
+        if (!isRefused && !count(message)) {
             isRefused = true;
             context.fireUserEventTriggered(NO_ROOM);
+            // Frees the parts that have arrived.
+            context.pipeline().remove(RequestAggregator.class);
         }
         if (isRefused) {
             ReferenceCountUtil.release(message);
@@ -43,36 +64,44 @@ final class RequestMemory extends ChannelInboundHandlerAdapter {
         }
         context.fireChannelRead(message);
         if (message instanceof LastHttpContent) {
-            release();
+            take().close();
         }
     }
 
-    /** The rest of a body that is too large is discarded, so it needs no memory. */
-    private boolean count(int bytes) {
-        received = Math.min(received + bytes, Limits.MAX_FRAME_BYTES);
-        long missing = received - FREE_BYTES - counted;
-        if (missing <= 0) {
+    private boolean count(Object message) {
+        if (message instanceof HttpRequest head) {
+            headBytes = headBytes(head);
+            bodyBytes = 0;
+        }
+        if (message instanceof HttpContent content) {
+            // The rest of a body that is too large is discarded, so it needs no memory.
+            bodyBytes = Math.min(bodyBytes + content.content().readableBytes(), Limits.MAX_FRAME_BYTES);
+        }
+        long bytes = headBytes + bodyBytes;
+        if (bytes <= countedBytes) {
             return true;
         }
-        long taken = Math.max(missing, FREE_BYTES);
-        MemoryBudget.Share share = budget.forAnswer(taken);
-        if (share != null) {
-            shares.add(share);
-            counted += taken;
+        // The budget judges a request by its whole size.
+        take().close();
+        Share larger = budget.forRequest(bytes);
+        if (larger != null) {
+            share = larger;
+            countedBytes = bytes;
         }
-        return share != null;
+        return larger != null;
     }
 
-    private void release() {
-        shares.forEach(MemoryBudget.Share::close);
-        shares.clear();
-        received = 0;
-        counted = 0;
+    /** Returns the share of the current request, which the caller has to close. */
+    Share take() {
+        Share taken = share;
+        share = Share.NONE;
+        countedBytes = FREE_BYTES;
+        return taken;
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        release();
+        take().close();
         context.fireChannelInactive();
     }
 }

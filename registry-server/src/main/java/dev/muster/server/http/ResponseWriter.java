@@ -41,13 +41,14 @@ final class ResponseWriter {
                 remainingNanos = Math.min(STALL_TIMEOUT_NANOS, remainingNanos + earned);
                 whenSent.run();
             } else {
+                budget.shortages().onFailure(done.cause());
                 close();
             }
         });
     }
 
     private void await(ChannelFuture written, int bytes) {
-        MemoryBudget.Share share = budget.force(bytes, () -> {});
+        MemoryBudget.Share share = budget.force(bytes).and(budget.holders().addWithoutTimeout(bytes, this::close));
         ScheduledFuture<?> timer = channel.eventLoop().schedule(this::close, remainingNanos, TimeUnit.NANOSECONDS);
         written.addListener(done -> {
             remainingNanos = timer.getDelay(TimeUnit.NANOSECONDS);

@@ -7,6 +7,7 @@ import dev.muster.memory.EarlierStates;
 import dev.muster.memory.MemoryBudget;
 import dev.muster.response.Body;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.v1.Error;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -121,7 +122,10 @@ final class Transfers {
         private final Chunker chunker;
         private final Receiver receiver;
         private final long heldBytes;
+        private final long wholeBytes;
         private final List<MemoryBudget.Share> shares = new ArrayList<>();
+        private MemoryBudget.Share buffers = MemoryBudget.Share.NONE;
+        private boolean isLong;
         private boolean isStepping;
         private boolean isClosed;
 
@@ -129,6 +133,7 @@ final class Transfers {
             this.chunker = chunker;
             this.receiver = receiver;
             this.heldBytes = body instanceof Body.Streamed streamed ? streamed.heldBytes() : 0;
+            this.wholeBytes = body instanceof Body.Whole whole ? whole.bytes().size() : 0;
             if (share != null) {
                 shares.add(share);
             }
@@ -136,16 +141,16 @@ final class Transfers {
 
         /** Returns whether the heap has room for the data from which the body is created. */
         boolean holdState() {
-            EarlierStates.Reader reader = budget.earlierStates().hold(this::endTooSlow);
+            EarlierStates.Reader reader = budget.earlierStates().hold(() -> evict(EarlierStates.tooSlow()));
             shares.add(reader);
             return reader.owns(heldBytes);
         }
 
-        private void endTooSlow() {
+        private void evict(Error why) {
             try {
                 port.execute(() -> {
                     if (!isClosed) {
-                        fail(new ReplicaException(EarlierStates.tooSlow()));
+                        fail(new ReplicaException(why));
                     }
                 });
             } catch (RejectedExecutionException portIsClosed) {
@@ -153,14 +158,36 @@ final class Transfers {
             }
         }
 
+        /** A streamed body may turn out to be short, so the first chunk counts as a small answer. */
         void begin() {
-            MemoryBudget.Share share = budget.forAnswer(chunker.bytes() + heldBytes);
-            if (share == null) {
-                fail(new ReplicaException(budget.refusal("a further long answer")));
-            } else {
-                shares.add(share);
+            if (reserve(Chunker.CHUNK_BYTES + heldBytes)) {
                 step();
             }
+        }
+
+        /** Returns whether there is room. Otherwise the transfer fails. */
+        private boolean reserve(long bytes) {
+            buffers.close();
+            MemoryBudget.Share share = budget.forAnswer(bytes);
+            if (share == null) {
+                fail(new ReplicaException(budget.refusal("a further long answer")));
+                return false;
+            }
+            buffers = share;
+            return true;
+        }
+
+        private void onChunk(Chunker.Chunk chunk) {
+            if (!isLong && !chunk.isWhole()) {
+                isLong = true;
+                long bytes = chunker.bytes() + heldBytes;
+                if (!reserve(bytes)) {
+                    return;
+                }
+                shares.add(budget.holders()
+                        .addWithoutTimeout(bytes + wholeBytes, () -> evict(budget.refusal("this answer"))));
+            }
+            receiver.accept(chunk, chunk.isLast() ? this::close : this::step);
         }
 
         private void step() {
@@ -180,9 +207,7 @@ final class Transfers {
             } else if (failure != null) {
                 fail(failure);
             } else {
-                step.join()
-                        .ifPresentOrElse(
-                                next -> receiver.accept(next, next.isLast() ? this::close : this::step), this::step);
+                step.join().ifPresentOrElse(this::onChunk, this::step);
             }
             beginWaiting();
         }
@@ -197,6 +222,7 @@ final class Transfers {
             waiting.remove(this);
             shares.forEach(MemoryBudget.Share::close);
             shares.clear();
+            buffers.close();
             if (!isStepping) {
                 chunker.close();
             }

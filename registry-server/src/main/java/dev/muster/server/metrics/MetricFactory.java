@@ -2,6 +2,7 @@
 package dev.muster.server.metrics;
 
 import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -29,6 +30,16 @@ final class MetricFactory {
                 .help(help)
                 .labelNames(labelNames)
                 .withoutExemplars()
+                .register(registry);
+    }
+
+    /** Creates a counter whose series the callback returns for each page. */
+    void counter(String name, String help, Consumer<CounterWithCallback.Callback> series, String... labelNames) {
+        CounterWithCallback.builder()
+                .name(name)
+                .help(help)
+                .labelNames(labelNames)
+                .callback(series)
                 .register(registry);
     }
 

@@ -38,6 +38,7 @@ public final class NodeMetrics {
     private final RaftMetrics raft;
     private final CallMetrics calls;
     private final ServiceMetrics services;
+    private final MemoryMetrics memory;
     private final Gauge diskFree;
     private final Gauge diskReserve;
     private final Gauge differingMembers;
@@ -56,6 +57,7 @@ public final class NodeMetrics {
         this.raft = new RaftMetrics(factory);
         this.calls = new CallMetrics(factory);
         this.services = new ServiceMetrics(factory);
+        this.memory = new MemoryMetrics(factory);
         this.diskFree = factory.gauge("muster_disk_free_bytes", "Free space on the disk of the data folder.");
         this.diskReserve = factory.gauge("muster_disk_reserve_bytes", "Space to keep free there: disk.reserve.");
         this.differingMembers = factory.gauge(
@@ -155,6 +157,11 @@ public final class NodeMetrics {
     /** The metrics of leases and watches. */
     public ServiceMetrics services() {
         return services;
+    }
+
+    /** The metrics of the memory budget and of the circuit breaker. */
+    public MemoryMetrics memory() {
+        return memory;
     }
 
     /** The page that Prometheus reads. */

@@ -12,8 +12,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
-import java.net.SocketAddress;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 
 /**
  * Counts the calls of the client port in the {@link MemoryBudget}, and refuses a new one for which it has no room. Calls of other nodes
@@ -26,12 +25,12 @@ final class BudgetInterceptor implements ServerInterceptor {
     private static final String PEERS = "muster.internal.";
 
     private final MemoryBudget budget;
-    private final Consumer<SocketAddress> disconnect;
+    private final BiFunction<ServerCall<?, ?>, Metadata, Runnable> aborts;
 
-    /** {@code disconnect} closes the connection from an address. gRPC has no other way to discard what a client does not read. */
-    BudgetInterceptor(MemoryBudget budget, Consumer<SocketAddress> disconnect) {
+    /** {@code aborts} returns a task that ends a call and discards its buffers; see {@link CallAborts}. */
+    BudgetInterceptor(MemoryBudget budget, BiFunction<ServerCall<?, ?>, Metadata, Runnable> aborts) {
         this.budget = budget;
-        this.disconnect = disconnect;
+        this.aborts = aborts;
     }
 
     @Override
@@ -47,7 +46,7 @@ final class BudgetInterceptor implements ServerInterceptor {
             call.close(refusal.getStatus(), Statuses.trailers(refusal));
             return new ServerCall.Listener<>() {};
         }
-        BudgetedCall<Q, R> counted = new BudgetedCall<>(call, budget, share, disconnect);
+        BudgetedCall<Q, R> counted = new BudgetedCall<>(call, budget, share, aborts.apply(call, headers));
         try {
             return counted.observe(next.startCall(counted, headers));
         } catch (RuntimeException defect) {

@@ -15,7 +15,6 @@ import dev.muster.v1.SessionsGrpc;
 import dev.muster.v1.WatchGrpc;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -23,12 +22,10 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 
 /**
  * Counts the messages of a call in the {@link MemoryBudget}. A response counts until the client has taken it: gRPC copies it completely
@@ -42,13 +39,15 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** The calls without an effect whose answers can be long, beside those whose names begin with "List". */
     private static final Set<String> READS = Set.of("Lookup", "Explain", "Ledger", "Summarize");
 
-    private static final MemoryBudget.Share NOTHING = () -> {};
-
     private final MemoryBudget budget;
     private final MemoryBudget.Share own;
-    private final Consumer<SocketAddress> disconnect;
+    private final Runnable abort;
+
+    /** One object for all shares, by which the budget adds them up. */
+    private final Runnable evict = this::abortIfHolding;
+
     private final boolean isUnary;
-    private final AtomicReference<MemoryBudget.Share> request = new AtomicReference<>(NOTHING);
+    private final AtomicReference<MemoryBudget.Share> request = new AtomicReference<>(MemoryBudget.Share.NONE);
 
     /** A request can be refused while the handler sends on another thread, and a call of gRPC is not thread-safe. */
     private final Object sending = new Object();
@@ -62,13 +61,12 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final List<MemoryBudget.Share> unsent = new ArrayList<>(0);
     private boolean hasEnded;
 
-    /** {@code own} is the memory of the call itself. */
-    BudgetedCall(
-            ServerCall<Q, R> call, MemoryBudget budget, MemoryBudget.Share own, Consumer<SocketAddress> disconnect) {
+    /** {@code own} is the memory of the call itself. {@code abort} ends the call and discards its buffers. */
+    BudgetedCall(ServerCall<Q, R> call, MemoryBudget budget, MemoryBudget.Share own, Runnable abort) {
         super(call);
         this.budget = budget;
         this.own = own;
-        this.disconnect = disconnect;
+        this.abort = abort;
         this.isUnary = call.getMethodDescriptor().getType() == MethodType.UNARY;
     }
 
@@ -91,12 +89,11 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (size <= BudgetInterceptor.CALL_BYTES) {
             send(message);
             if (!isUnary && !isReady()) {
-                hold(budget.force(READY_BYTES, this::endStalled));
+                hold(budget.force(READY_BYTES, evict));
             }
             return;
         }
-        MemoryBudget.Share share =
-                mayRefuse(size) ? budget.forAnswer(size, this::endStalled) : budget.force(size, this::endStalled);
+        MemoryBudget.Share share = mayRefuse(size) ? budget.forAnswer(size, evict) : budget.force(size, evict);
         if (share == null) {
             refuse(budget.refusal(size));
             return;
@@ -109,10 +106,17 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     private void send(R message) {
-        synchronized (sending) {
-            if (!isRefused) {
-                super.sendMessage(message);
+        try {
+            synchronized (sending) {
+                if (!isRefused) {
+                    super.sendMessage(message);
+                }
             }
+        } catch (OutOfMemoryError noBuffer) {
+            // gRPC has closed the call. The caller may be a thread whose errors end the node.
+            isRefused = true;
+            budget.shortages().onFailure(noBuffer);
+            abort.run();
         }
     }
 
@@ -148,7 +152,7 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     @Override
     public void request(int count) {
         if (!getMethodDescriptor().getType().clientSendsOneMessage()) {
-            request.getAndSet(NOTHING).close();
+            request.getAndSet(MemoryBudget.Share.NONE).close();
         }
         super.request(count);
     }
@@ -159,7 +163,7 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (bytes <= BudgetInterceptor.CALL_BYTES / 2) {
             return true;
         }
-        MemoryBudget.Share share = budget.forRequest(bytes);
+        MemoryBudget.Share share = budget.forRequest(bytes, evict);
         if (share == null) {
             refuse(budget.requestRefusal(bytes));
             return false;
@@ -229,10 +233,9 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         return isSent;
     }
 
-    private void endStalled() {
-        SocketAddress client = getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-        if (!releaseIfSent() && client != null) {
-            disconnect.accept(client);
+    private void abortIfHolding() {
+        if (!releaseIfSent() || !MemoryBudget.Share.NONE.equals(request.get())) {
+            abort.run();
         }
     }
 
@@ -241,7 +244,7 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             hasEnded = true;
         }
         releaseIfSent();
-        request.getAndSet(NOTHING).close();
+        request.getAndSet(MemoryBudget.Share.NONE).close();
         own.close();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.peer.ChannelPool;
 import dev.muster.server.replica.Statuses;
 import dev.muster.status.ErrorStatus;
@@ -14,6 +15,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,7 @@ final class ForwardedCall<ReqT, RespT> {
 
     private static final String LEADERSHIP_MOVED = "leadership moved";
     private static final String LEADER_LOST = "this node has lost contact with it";
+    private static final String NO_MEMORY = "this node has no memory for its answers";
 
     /** The call from the client. Also the lock for calls to it. */
     private final ServerCall<ReqT, RespT> caller;
@@ -43,6 +46,8 @@ final class ForwardedCall<ReqT, RespT> {
     private final String address;
     private final ChannelPool.Lease lease;
     private final Consumer<ForwardedCall<?, ?>> onEnd;
+    private final MemoryBudget budget;
+    private final LeaderBuffers buffers;
     private final SendTracer tracer = new SendTracer();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean leaderPaused = new AtomicBoolean();
@@ -59,12 +64,20 @@ final class ForwardedCall<ReqT, RespT> {
             String address,
             ChannelPool.Lease lease,
             CallOptions options,
+            MemoryBudget budget,
+            Executor executor,
             Consumer<ForwardedCall<?, ?>> onEnd) {
         this.caller = caller;
         this.address = address;
         this.lease = lease;
         this.onEnd = onEnd;
-        this.leader = lease.channel().newCall(caller.getMethodDescriptor(), options.withStreamTracerFactory(tracer));
+        this.budget = budget;
+        // Another call may evict this one while it holds its own lock.
+        this.buffers = new LeaderBuffers(budget, !isUnary(), () -> executor.execute(() -> cancel(NO_MEMORY, "")));
+        this.leader = lease.channel()
+                .newCall(
+                        caller.getMethodDescriptor(),
+                        options.withStreamTracerFactory(tracer).withStreamTracerFactory(buffers));
     }
 
     ServerCall.Listener<ReqT> start(Metadata metadata) {
@@ -130,6 +143,7 @@ final class ForwardedCall<ReqT, RespT> {
         boolean first = closed.compareAndSet(false, true);
         if (first) {
             lease.close();
+            buffers.close();
             onEnd.accept(this);
         }
         return first;
@@ -208,6 +222,7 @@ final class ForwardedCall<ReqT, RespT> {
 
     private void requestFromLeader() {
         if (caller.isReady() && leaderPaused.compareAndSet(true, false)) {
+            buffers.release();
             leader.request(1);
         }
     }
@@ -224,6 +239,7 @@ final class ForwardedCall<ReqT, RespT> {
 
         @Override
         public void onMessage(RespT message) {
+            buffers.onDelivered();
             synchronized (caller) {
                 if (!closed.get()) {
                     caller.sendMessage(message);
@@ -232,6 +248,7 @@ final class ForwardedCall<ReqT, RespT> {
             if (caller.isReady()) {
                 leader.request(1);
             } else {
+                buffers.onPaused();
                 leaderPaused.set(true);
                 requestFromLeader();
             }
@@ -239,6 +256,7 @@ final class ForwardedCall<ReqT, RespT> {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
+            budget.shortages().onFailure(status.getCause());
             Optional<Error> error =
                     status.isOk() ? Optional.empty() : ErrorStatus.error(status.asRuntimeException(trailers));
             String cancelled = cancellation;
@@ -248,6 +266,8 @@ final class ForwardedCall<ReqT, RespT> {
                         error.get().toBuilder().clearTryAnotherNode().build()));
             } else if (status.isOk() || error.isPresent() || REJECTED_BY_GRPC.contains(status.getCode())) {
                 close(status, trailers);
+            } else if (NO_MEMORY.equals(cancelled) && !isUnary()) {
+                close(BudgetedCall.status(caller.getMethodDescriptor(), budget.refusal("the answers of the leader")));
             } else if (LEADERSHIP_MOVED.equals(cancelled) && !isUnary()) {
                 close(ErrorStatus.of(notLeader(newLeader)));
             } else {

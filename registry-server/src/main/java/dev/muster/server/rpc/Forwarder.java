@@ -2,6 +2,7 @@
 package dev.muster.server.rpc;
 
 import dev.muster.core.access.RequestDefinitions;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
 import dev.muster.server.replica.Leadership;
@@ -41,13 +42,15 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
     private final LeaderLocator leader;
     private final LeaderLink link;
     private final Platform platform;
+    private final MemoryBudget budget;
     private final OpenCalls<ForwardedCall<?, ?>> calls = new OpenCalls<>();
 
-    Forwarder(String self, LeaderLocator leader, LeaderLink link, Platform platform) {
+    Forwarder(String self, LeaderLocator leader, LeaderLink link, Platform platform, MemoryBudget budget) {
         this.self = self;
         this.leader = leader;
         this.link = link;
         this.platform = platform;
+        this.budget = budget;
     }
 
     @Override
@@ -135,8 +138,8 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
         if (method.getType().clientSendsOneMessage() && Context.current().getDeadline() == null && !waits) {
             options = options.withDeadline(link.deadlineAfter(Unary.DEFAULT_DEADLINE));
         }
-        ForwardedCall<ReqT, RespT> forwarded =
-                new ForwardedCall<>(call, address, link.take(address), options, calls::remove);
+        ForwardedCall<ReqT, RespT> forwarded = new ForwardedCall<>(
+                call, address, link.take(address), options, budget, platform.executor(), calls::remove);
         calls.add(forwarded);
         return forwarded.start(Caller.current().forwardedBy(self));
     }

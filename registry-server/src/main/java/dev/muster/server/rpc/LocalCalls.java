@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc;
 
+import com.google.protobuf.Message;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.response.ListMessage;
 import dev.muster.response.Payload;
 import dev.muster.server.rpc.access.LocalCaller;
+import dev.muster.server.rpc.service.ParsedSize;
 import dev.muster.server.rpc.service.PayloadMarshaller;
+import dev.muster.status.ErrorStatus;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -37,15 +41,21 @@ public final class LocalCalls implements AutoCloseable {
     /** Unary calls fail after this time. */
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /** A request with a shorter encoding is covered by the share of its connection. */
+    private static final int UNCOUNTED_BYTES = 512;
+
     private final Server server;
     private final ManagedChannel channel;
+    private final MemoryBudget budget;
 
-    private LocalCalls(Server server, ManagedChannel channel) {
+    private LocalCalls(Server server, ManagedChannel channel, MemoryBudget budget) {
         this.server = server;
         this.channel = channel;
+        this.budget = budget;
     }
 
-    static LocalCalls start(HandlerRegistry methods, ServerInterceptor admission, CallTracer tracer) {
+    static LocalCalls start(
+            HandlerRegistry methods, ServerInterceptor admission, CallTracer tracer, MemoryBudget budget) {
         String name = InProcessServerBuilder.generateName();
         try {
             return new LocalCalls(
@@ -56,7 +66,8 @@ public final class LocalCalls implements AutoCloseable {
                             .directExecutor()
                             .build()
                             .start(),
-                    InProcessChannelBuilder.forName(name).directExecutor().build());
+                    InProcessChannelBuilder.forName(name).directExecutor().build(),
+                    budget);
         } catch (IOException e) {
             throw new UncheckedIOException("a server without a port does not fail", e);
         }
@@ -67,7 +78,8 @@ public final class LocalCalls implements AutoCloseable {
         String name = InProcessServerBuilder.generateName();
         return new LocalCalls(
                 InProcessServerBuilder.forName(name).directExecutor().build(),
-                InProcessChannelBuilder.forName(name).directExecutor().build());
+                InProcessChannelBuilder.forName(name).directExecutor().build(),
+                new MemoryBudget(0, () -> 0));
     }
 
     /** Returns a new call with the identity of the client. */
@@ -99,9 +111,18 @@ public final class LocalCalls implements AutoCloseable {
         return CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.plus(wait).toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private static <Q, R> CompletableFuture<R> unary(ClientCall<Q, R> call, Q request) {
+    /** Counts the parsed request until the call ends, which can be after the client has gone. */
+    private <Q, R> CompletableFuture<R> unary(ClientCall<Q, R> call, Q request) {
+        long bytes = request instanceof Message message && message.getSerializedSize() > UNCOUNTED_BYTES
+                ? ParsedSize.of(message.getDescriptorForType(), message.toByteString())
+                : 0;
+        MemoryBudget.Share share = bytes == 0 ? MemoryBudget.Share.NONE : budget.forRequest(bytes);
+        if (share == null) {
+            return CompletableFuture.failedFuture(ErrorStatus.of(budget.requestRefusal(bytes)));
+        }
         CompletableFuture<R> result = new CompletableFuture<>();
         var unused = result.whenComplete((response, failure) -> {
+            share.close();
             if (result.isCancelled()) {
                 call.cancel("the client has gone", null);
             }

@@ -3,6 +3,7 @@ package dev.muster.server.rpc;
 
 import dev.muster.core.Limits;
 import dev.muster.memory.MemoryBudget;
+import dev.muster.server.rpc.access.Caller;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
@@ -18,12 +19,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Stream;
 import java.net.SocketAddress;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -34,7 +37,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Counts what the client port has received and not yet passed to a handler: incomplete messages, and those that a handler has not asked
  * for. Flow control allows megabytes of both for each call, so it is no bound for a node. These buffers may take half of the {@link
- * MemoryBudget}. Beyond that the connection with the most is closed, because gRPC has no other way to discard them. Thread-safe.
+ * MemoryBudget}. Beyond that the connection with the most is closed, or its largest forwarded call is
+ * {@linkplain CallAborts reset}. Thread-safe.
  */
 final class ReceiveBuffers extends ServerStreamTracer.Factory implements ServerInterceptor {
     private static final Context.Key<IncompleteMessage> OF_CALL = Context.key("muster-received");
@@ -53,7 +57,7 @@ final class ReceiveBuffers extends ServerStreamTracer.Factory implements ServerI
 
     // This object guards the following fields.
 
-    private final Map<SocketAddress, Held> holders = new HashMap<>();
+    private final Map<Connection, Held> holders = new HashMap<>();
     private long bytes;
 
     ReceiveBuffers(MemoryBudget budget, Consumer<SocketAddress> disconnect) {
@@ -68,7 +72,7 @@ final class ReceiveBuffers extends ServerStreamTracer.Factory implements ServerI
         connections.put(connection.client, connection);
         channel.closeFuture().addListener(closed -> {
             connections.remove(connection.client, connection);
-            release(connection.client);
+            release(connection);
         });
     }
 
@@ -81,6 +85,9 @@ final class ReceiveBuffers extends ServerStreamTracer.Factory implements ServerI
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         IncompleteMessage received = OF_CALL.get();
+        if (headers.containsKey(Caller.FORWARDED)) {
+            received.markForwarded();
+        }
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             @Override
             public void onMessage(Q message) {
@@ -90,25 +97,32 @@ final class ReceiveBuffers extends ServerStreamTracer.Factory implements ServerI
         };
     }
 
-    private synchronized void hold(SocketAddress client, long held) {
+    private void hold(Connection client, long held) {
         release(client);
-        holders.put(client, new Held(held, budget.force(held, () -> {})));
-        bytes += held;
+        // The handlers decide when they read, so waiting bytes are no sign of a stalled client.
+        enforceLimit(
+                client,
+                new Held(held, budget.force(held).and(budget.holders().addWithoutTimeout(held, client::evict))));
+    }
+
+    private synchronized void enforceLimit(Connection client, Held held) {
+        holders.put(client, held);
+        bytes += held.bytes();
         while (bytes > Math.max(budget.capacity() / 2, 2L * Limits.MAX_FRAME_BYTES)) {
             var largest = Collections.max(
                     holders.entrySet(), Map.Entry.comparingByValue(Comparator.comparingLong(Held::bytes)));
-            SocketAddress closed = largest.getKey();
+            Connection evicted = largest.getKey();
             LOG.warn(
-                    "closing the connection of {}: {} bytes of its requests wait, and the memory for such requests is used up;"
+                    "ending calls of {}: {} bytes of its requests wait, and the memory for such requests is used up;"
                             + " send fewer at once, or raise MUSTER_HEAP",
-                    closed,
+                    evicted.client,
                     largest.getValue().bytes());
-            release(closed);
-            disconnect.accept(closed);
+            release(evicted);
+            evicted.evict();
         }
     }
 
-    private synchronized void release(SocketAddress client) {
+    private synchronized void release(Connection client) {
         Held held = holders.remove(client);
         if (held != null) {
             held.share().close();
@@ -116,11 +130,15 @@ final class ReceiveBuffers extends ServerStreamTracer.Factory implements ServerI
         }
     }
 
-    /** Confined to the thread of its channel, except for the counter. */
+    /** Confined to the thread of its channel, except for the counter and {@link #evict}. */
     private final class Connection extends ChannelInboundHandlerAdapter {
         private final Channel channel;
         private final SocketAddress client;
         private final AtomicLong incompleteBytes = new AtomicLong();
+
+        /** The calls that another node forwards on this connection, by their HTTP/2 streams. */
+        private final Map<Integer, IncompleteMessage> forwarded = new ConcurrentHashMap<>();
+
         private long unmeasuredBytes;
         private boolean hasTimer;
 
@@ -143,14 +161,62 @@ final class ReceiveBuffers extends ServerStreamTracer.Factory implements ServerI
             }
         }
 
-        private void measure() {
-            unmeasuredBytes = 0;
-            long held = channel.isOpen() ? incompleteBytes.get() + unrequestedBytes() : 0;
-            if (held < STEP_BYTES) {
-                release(client);
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            budget.shortages().onFailure(cause);
+            context.fireExceptionCaught(cause);
+        }
+
+        void evict() {
+            if (forwarded.isEmpty()) {
+                disconnect.accept(client);
                 return;
             }
-            hold(client, held);
+            try {
+                channel.eventLoop().execute(this::resetLargestCall);
+            } catch (RejectedExecutionException portIsClosed) {
+                // The connection has ended with the port.
+            }
+        }
+
+        /** Closes the connection after all if its forwarded calls hold nothing. */
+        private void resetLargestCall() {
+            forwarded.keySet().stream()
+                    .max(Comparator.comparingLong(this::bytesOf))
+                    .filter(stream -> bytesOf(stream) > 0)
+                    .ifPresentOrElse(stream -> CallAborts.reset(channel, stream), this::closeIfHolding);
+        }
+
+        private void closeIfHolding() {
+            if (heldBytes() >= STEP_BYTES) {
+                disconnect.accept(client);
+            }
+        }
+
+        private long bytesOf(int id) {
+            Http2ConnectionHandler http = channel.pipeline().get(Http2ConnectionHandler.class);
+            IncompleteMessage message = forwarded.get(id);
+            if (http == null || message == null) {
+                return 0;
+            }
+            Http2Stream stream = http.connection().stream(id);
+            return stream == null
+                    ? 0
+                    : message.arrived() + http.decoder().flowController().unconsumedBytes(stream);
+        }
+
+        private long heldBytes() {
+            return channel.isOpen() ? incompleteBytes.get() + unrequestedBytes() : 0;
+        }
+
+        private void measure() {
+            unmeasuredBytes = 0;
+            long held = heldBytes();
+            if (held < STEP_BYTES) {
+                release(this);
+                return;
+            }
+            hold(this, held);
             if (!hasTimer) {
                 // Nothing has to arrive when a handler takes its messages.
                 hasTimer = true;
@@ -188,6 +254,7 @@ final class ReceiveBuffers extends ServerStreamTracer.Factory implements ServerI
     private final class IncompleteMessage extends ServerStreamTracer {
         private @Nullable Connection connection;
         private long arrived;
+        private int forwardedStream;
 
         @Override
         public Context filterContext(Context context) {
@@ -205,6 +272,17 @@ final class ReceiveBuffers extends ServerStreamTracer.Factory implements ServerI
             count(size);
         }
 
+        synchronized void markForwarded() {
+            if (connection != null) {
+                forwardedStream = CallAborts.startingStream(connection.channel);
+                connection.forwarded.put(forwardedStream, this);
+            }
+        }
+
+        synchronized long arrived() {
+            return arrived;
+        }
+
         synchronized void onDelivered() {
             count(-arrived);
         }
@@ -212,6 +290,9 @@ final class ReceiveBuffers extends ServerStreamTracer.Factory implements ServerI
         @Override
         public synchronized void streamClosed(Status status) {
             count(-arrived);
+            if (connection != null) {
+                connection.forwarded.remove(forwardedStream);
+            }
             connection = null;
         }
 

@@ -149,6 +149,7 @@ public final class RpcServer implements AutoCloseable {
      */
     private ManagedChannel connect(String address) {
         return tls.channelTo(address)
+                .flowControlWindow(LeaderBuffers.WINDOW_BYTES)
                 .eventLoopGroup(connections)
                 .channelType(NioSocketChannel.class)
                 .maxInboundMessageSize(MAX_REPLY_BYTES)
@@ -229,7 +230,7 @@ public final class RpcServer implements AutoCloseable {
                 .workerEventLoopGroup(connections)
                 .directExecutor()
                 .fallbackHandlerRegistry(new EncodedRequests(services.methods()))
-                .intercept(new BudgetInterceptor(services.budget(), xds::close))
+                .intercept(new BudgetInterceptor(services.budget(), new CallAborts(xds)::of))
                 .addStreamTracerFactory(tracer)
                 .addStreamTracerFactory(received)
                 .intercept(received)

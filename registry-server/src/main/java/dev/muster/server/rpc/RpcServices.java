@@ -102,6 +102,7 @@ public final class RpcServices {
         this.localReads = new LocalReads(node.info().node(), authenticator, certificates, rates, dryRun);
         this.contact = new MajorityContact(platform::nanos);
         this.streamCloser = new PartitionStreamCloser(contact, platform::nanos);
+        metrics.memory().follow(budget);
         methods.add(healthReporter.service());
         methods.add(new PeerService(node.peers(), null, unary), tls.nodesOnly(), callers);
     }
@@ -130,7 +131,7 @@ public final class RpcServices {
                 new Reads(backend.replica(), backend.freshness(), backend.events(), platform::withTimeout, budget);
         budget.follow(() -> backend.replica().state().estimatedBytes());
         Writes writes = new Writes(backend.replica(), unary);
-        Forwarder forwarder = new Forwarder(info.node(), leader, link, platform);
+        Forwarder forwarder = new Forwarder(info.node(), leader, link, platform, budget);
         DenialLog denials = DenialLog.start(loop, backend.reports(), metrics.calls());
         SessionService sessions = new SessionService(new SessionService.Dependencies(
                 info, backend.replica(), reads, backend.keepAlives(), platform, denials, dryRun, rates));
@@ -247,7 +248,7 @@ public final class RpcServices {
 
     /** Starts a server for calls from within the process. */
     LocalCalls startLocalCalls(CallTracer tracer) {
-        return LocalCalls.start(methods, certificates, tracer);
+        return LocalCalls.start(methods, certificates, tracer, budget);
     }
 
     /** Tells load balancers that this node does not serve any more. */

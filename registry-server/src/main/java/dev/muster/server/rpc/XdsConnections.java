@@ -17,6 +17,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +100,12 @@ final class XdsConnections implements ServerInterceptor {
         }
     }
 
+    /** Returns the connection from this address; null if there is none. */
+    @Nullable
+    Channel from(SocketAddress client) {
+        return connections.get(client);
+    }
+
     /** Closes the connection from this address, if there is one. */
     void close(SocketAddress client) {
         Channel connection = connections.get(client);
@@ -108,7 +115,11 @@ final class XdsConnections implements ServerInterceptor {
     }
 
     private static void close(Channel connection) {
-        // Past the handler of gRPC, which would wait for the end of all streams.
-        connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+        try {
+            // Past the handler of gRPC, which would wait for the end of all streams.
+            connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+        } catch (RejectedExecutionException portIsClosed) {
+            // The connection has ended with the port.
+        }
     }
 }

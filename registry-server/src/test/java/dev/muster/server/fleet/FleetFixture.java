@@ -10,6 +10,7 @@ import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ExpireLeases;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.internal.v1.Stamp;
+import dev.muster.memory.MemoryBudget;
 import dev.muster.server.history.EventHistory;
 import dev.muster.server.history.EventPeers;
 import dev.muster.server.history.Retention;
@@ -58,6 +59,7 @@ abstract class FleetFixture {
 
     long now = START;
     String identity = "";
+    final MemoryBudget budget = new MemoryBudget(256 << 20, () -> 0);
     final FakeEventLoop eventLoop = new FakeEventLoop();
     final FakeEventLoop fleetLoop = new FakeEventLoop();
     final SingleReplica replica = SingleReplica.start(
@@ -100,7 +102,7 @@ abstract class FleetFixture {
     }
 
     Fleet newFleet() {
-        return new Fleet(replica::state, history, fleetLoop, () -> now);
+        return new Fleet(replica::state, history, fleetLoop, () -> now, budget);
     }
 
     <R> R read(Function<VisibleFleet, R> answer) {

@@ -4,12 +4,16 @@ package dev.muster.server.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.memory.MemoryBudget;
+import dev.muster.memory.Use;
+import dev.muster.server.memory.FullHeap;
 import dev.muster.server.replica.FollowerReplica;
 import dev.muster.v1.Coverage;
 import dev.muster.v1.Header;
 import dev.muster.v1.ListFleetServicesRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -24,7 +28,8 @@ final class FleetTest extends FleetFixture {
                 follower::state,
                 history(follower, "n2", (address, request) -> history.fetch(request)),
                 fleetLoop,
-                () -> now);
+                () -> now,
+                budget);
         expire(leased("h", "known/1"));
         assertThat(summary().getCoverage().getComplete()).isTrue();
         follower.stayBehind();
@@ -139,6 +144,41 @@ final class FleetTest extends FleetFixture {
 
         assertThat(read(lost)).isOne();
         assertThat(early).isCompletedWithValue(0L);
+    }
+
+    @Test
+    void anOverviewWithoutRoomIsRefusedUntilThereIsSome() {
+        MemoryBudget small = new MemoryBudget(256 << 10, () -> 0);
+        fleet = new Fleet(replica::state, history, fleetLoop, () -> now, small);
+        IntStream.range(0, 100).forEach(i -> leased("host-" + i, "web/" + i));
+        MemoryBudget.Share clients = Objects.requireNonNull(small.forCall(small.capacity()));
+
+        assertThatThrownBy(this::summary).hasMessageContaining("no memory for the overview");
+        clients.close();
+
+        assertThat(summary().getHosts().getTotal()).isEqualTo(100);
+        assertThat(small.used(Use.CACHES)).isGreaterThan(10_000);
+    }
+
+    @Test
+    void aSmallHeapKeepsFewerLossesAndSaysSo() {
+        fleet = new Fleet(replica::state, history, fleetLoop, () -> now, new MemoryBudget(256 << 10, () -> 0));
+        IntStream.range(0, 30).forEach(i -> expire(leased("h", "web/" + i)));
+
+        assertThat(summary().getCoverage().getLimit()).contains("only the newest 24 losses");
+    }
+
+    @Test
+    void theCircuitBreakerDropsTheHistoryAndNoLoss() {
+        expire(leased("h", "web/1"));
+        FleetHistory journal = read(VisibleFleet::journal);
+
+        FullHeap.openBreaker(budget);
+        fleetLoop.run();
+
+        assertThat(budget.used(Use.CACHES)).isZero();
+        assertThat(read(VisibleFleet::journal)).isNotSameAs(journal);
+        assertThat(summary().getCounts().getLost()).isOne();
     }
 
     @Test

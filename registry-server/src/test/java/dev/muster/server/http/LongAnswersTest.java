@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
@@ -117,10 +118,13 @@ final class LongAnswersTest {
     @Test
     void withoutMemoryALongAnswerOrRequestGets429AndAShortOnePasses() {
         MemoryBudget budget = node.budget();
-        List<MemoryBudget.Share> others = List.of(budget.force(1 << 30, () -> {}), budget.force(1 << 30, () -> {}));
+        List<MemoryBudget.Share> others = List.of(
+                budget.force(1 << 30),
+                budget.force(1 << 30),
+                Objects.requireNonNull(budget.forRequest(budget.capacity() / 2)));
         try {
             for (HttpResponse<String> refused : List.of(
-                    node.send("GET", "/v1/services/big", ""), node.send("POST", "/v1/batch", " ".repeat(20_000)))) {
+                    node.send("GET", "/v1/services/big", ""), node.send("POST", "/v1/batch", " ".repeat(70_000)))) {
                 assertThat(refused.statusCode()).isEqualTo(429);
                 assertThat(refused.headers().firstValue("retry-after")).hasValue("1");
                 assertThat(refused.body()).contains("\"tryAnotherNode\":true");

@@ -19,11 +19,11 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -38,14 +38,14 @@ final class BudgetInterceptorTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private final MemoryBudget budget = new MemoryBudget(ANSWER_BYTES, nanos::get);
-    private final List<SocketAddress> disconnected = new CopyOnWriteArrayList<>();
+    private final List<ServerCall<?, ?>> disconnected = new CopyOnWriteArrayList<>();
     private Server server;
     private ManagedChannel channel;
 
     @BeforeEach
     void start() throws IOException {
         server = NettyServerBuilder.forAddress(TestNode.config().address())
-                .intercept(new BudgetInterceptor(budget, disconnected::add))
+                .intercept(new BudgetInterceptor(budget, (call, headers) -> () -> disconnected.add(call)))
                 .addService(new RegistryGrpc.RegistryImplBase() {
                     @Override
                     public void lookup(LookupRequest request, StreamObserver<LookupResponse> answer) {

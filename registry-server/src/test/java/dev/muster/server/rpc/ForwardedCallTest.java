@@ -166,6 +166,8 @@ final class ForwardedCallTest {
                     address,
                     new ChannelPool(() -> channel).take(),
                     CallOptions.DEFAULT.withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS),
+                    new MemoryBudget(256 << 20, () -> 0),
+                    Runnable::run,
                     ended -> {});
             beforeStart.accept(forwarded);
             ServerCall.Listener<RegisterRequest> call = forwarded.start(new Metadata());

@@ -27,6 +27,7 @@ final class FrameMemory {
     private record Held(MemoryBudget.Share share, long bytes, long untilReplies) {}
 
     private final MemoryBudget budget;
+    private final Runnable evict;
 
     // This object guards the following fields.
 
@@ -36,8 +37,10 @@ final class FrameMemory {
     private long sentReplies;
     private boolean isClosed;
 
-    FrameMemory(MemoryBudget budget) {
+    /** {@code evict} ends the stream, and then closes this object. */
+    FrameMemory(MemoryBudget budget, Runnable evict) {
         this.budget = budget;
+        this.evict = evict;
     }
 
     /**
@@ -68,7 +71,7 @@ final class FrameMemory {
     }
 
     private MemoryBudget.Share take(long needed) {
-        MemoryBudget.Share share = budget.forRequest(needed);
+        MemoryBudget.Share share = budget.forFrame(needed, evict);
         if (share == null) {
             throw ReplicaException.of(
                     Reason.REASON_UNAVAILABLE, budget.requestRefusal(needed).getMessage());

@@ -43,6 +43,7 @@ final class ReplyStream {
     private boolean finished;
 
     private volatile boolean dropped;
+    private volatile boolean abandoned;
 
     /**
      * Creates the replies of a stream.
@@ -93,6 +94,17 @@ final class ReplyStream {
         wake();
     }
 
+    /** Discards all replies and ends the stream, without waiting until the client reads. */
+    void abandon(Error why) {
+        end.compareAndSet(null, why);
+        abandoned = true;
+        wake();
+    }
+
+    boolean isAbandoned() {
+        return abandoned;
+    }
+
     /** Ends the stream when no request is in flight any more. */
     void finishWhenEmpty(IntSupplier inFlight) {
         inFlightAtEnd = inFlight;
@@ -121,13 +133,15 @@ final class ReplyStream {
     }
 
     private void sendWhileReady() {
-        if (dropped) {
+        if (dropped || abandoned) {
             parts.clear();
             keepAlives.clear();
+        }
+        if (dropped) {
             return;
         }
         try {
-            while (!finished && client.isReady() && sendFrame()) {
+            while (!finished && !abandoned && client.isReady() && sendFrame()) {
                 // Continue until nothing is available or the client is not ready.
             }
             finishIfDone();
@@ -166,7 +180,7 @@ final class ReplyStream {
         if (finished) {
             return;
         }
-        if (why != null && client.isReady()) {
+        if (why != null && (abandoned || client.isReady())) {
             finished = true;
             client.onNext(EncodedServerFrame.newBuilder().setEnd(why).build());
             client.onCompleted();

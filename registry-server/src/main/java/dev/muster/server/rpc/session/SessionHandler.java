@@ -67,6 +67,12 @@ public final class SessionHandler implements StreamObserver<ByteString> {
             .setMessage("the client has not read " + MAX_IN_FLIGHT + " notices; resume the session on a new stream")
             .build();
 
+    private static final Error UNREAD_REPLIES = Error.newBuilder()
+            .setReason(Reason.REASON_UNAVAILABLE)
+            .setMessage("the node has discarded the replies of this stream to free their memory; resume the session on"
+                    + " a new stream, and read its replies")
+            .build();
+
     private static final OneofDescriptor CALL =
             Request.getDescriptor().getOneofs().get(0);
 
@@ -107,7 +113,8 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         this.caller = caller;
         this.client = client;
         this.owner = owner;
-        this.memory = new FrameMemory(needs.reads().budget());
+        this.memory = new FrameMemory(
+                needs.reads().budget(), () -> needs.platform().executor().execute(this::abandon));
         this.replies = new ReplyStream(
                 client,
                 needs.platform().connectionThread(),
@@ -183,8 +190,25 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         replies.end(why);
     }
 
+    /** A client that still reads learns of the end from its replies. */
+    void sessionEnded() {
+        if (!client.isReady()) {
+            abandon();
+        }
+    }
+
+    /** Frees the requests at once. The session stays, and a client that resumes it sends them again. */
+    private void abandon() {
+        helloSent.cancel(false);
+        replies.abandon(UNREAD_REPLIES);
+        memory.close();
+    }
+
     @Override
     public void onNext(ByteString encoded) {
+        if (replies.isAbandoned()) {
+            return;
+        }
         try {
             EncodedClientFrame frame = memory.admit(encoded, this::parseFrame);
             if (greeted) {

@@ -30,6 +30,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +51,9 @@ public final class SessionService implements BindableService, ReplicaListener, A
             DenialLog denials,
             AccessDryRun dryRun,
             RequestRates rates) {}
+
+    /** A client that closes its session may be in the middle of reading, and has to get its last results. */
+    private static final Duration LAST_REPLIES_TIMEOUT = Duration.ofSeconds(1);
 
     private final Dependencies needs;
     private final OpenCalls<SessionHandler> streams = new OpenCalls<>();
@@ -111,7 +115,10 @@ public final class SessionService implements BindableService, ReplicaListener, A
         }
     }
 
-    /** Notifies a process as soon as another process has taken over or deregistered one of its instances. */
+    /**
+     * Notifies a process as soon as another process has taken over or deregistered one of its instances. Frees the
+     * stalled streams of sessions that have ended.
+     */
     @Override
     public void onEvents(List<EventRecord> events) {
         for (EventRecord event : events) {
@@ -127,6 +134,11 @@ public final class SessionService implements BindableService, ReplicaListener, A
                 // A session has the number of its lease.
                 for (SessionHandler stream : bySession.getOrDefault(event.lease(), List.of())) {
                     stream.removed(event.toEvent().getKey());
+                }
+            } else if (event.hasType(EventType.EVENT_TYPE_SESSION_EXPIRED)
+                    || event.hasType(EventType.EVENT_TYPE_SESSION_CLOSED)) {
+                for (SessionHandler stream : bySession.getOrDefault(event.lease(), List.of())) {
+                    needs.platform().schedule(LAST_REPLIES_TIMEOUT, stream::sessionEnded);
                 }
             }
         }

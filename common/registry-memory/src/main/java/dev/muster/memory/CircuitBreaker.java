@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.memory;
+
+import dev.muster.core.Quota;
+import dev.muster.memory.MemoryMeter.Usage;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The last line of defence against memory that the estimates of the {@link MemoryBudget} miss. It opens when the live
+ * heap or the direct memory nears its limit. While it is open, the budget refuses large demands, and the largest
+ * waiting calls are evicted. One thread calls {@link #check}; the other methods are thread-safe.
+ *
+ * <p>A young collection leaves old garbage behind, and an idle JVM does not collect at all. So the breaker asks for a
+ * full collection before it opens, and to learn when it can close. These stop the node, so they are rationed. If none
+ * is due, the breaker trusts the measurement that it has.
+ */
+public final class CircuitBreaker {
+    static final Duration MIN_OPEN = Duration.ofSeconds(1);
+    static final Duration MAX_COLLECTION_INTERVAL = Duration.ofSeconds(30);
+
+    /** The node runs at least this many times as long as a full collection has stopped it. */
+    private static final int RUN_TIME_PER_PAUSE = 10;
+
+    /** For the young generation of a small heap, and for the requests that arrive until the next check. */
+    private static final long MIN_HEADROOM_BYTES = 40L << 20;
+
+    private final MemoryMeter meter;
+    private final MemoryBudget budget;
+    private final LongSupplier nanos;
+    private final Consumer<String> report;
+    private final AtomicLong trips = new AtomicLong();
+
+    /** Why the breaker is open; empty while it is closed. */
+    private volatile String cause = "";
+
+    private long openedAt;
+    private long nextCollection;
+    private long heapAtEviction;
+
+    /** {@code nanos} is a monotonic clock. {@code report} gets a sentence whenever the breaker opens or closes. */
+    public CircuitBreaker(MemoryMeter meter, MemoryBudget budget, LongSupplier nanos, Consumer<String> report) {
+        this.meter = meter;
+        this.budget = budget;
+        this.nanos = nanos;
+        this.report = report;
+        this.nextCollection = nanos.getAsLong();
+    }
+
+    /** Measures and reacts. Should run after each garbage collection, and several times a second. */
+    public void check() {
+        Level heap = new Level(meter.heap());
+        boolean collects = needsCollection(heap);
+        if (collects) {
+            collect();
+            heap = new Level(meter.heap());
+        }
+        Level direct = new Level(meter.direct());
+        boolean lacksHeap = isOpen() || collects ? !heap.hasRoom() : heap.isHigh();
+        boolean lacksDirect = isOpen() ? !direct.hasRoom() : direct.isHigh();
+        if (lacksHeap || lacksDirect) {
+            budget.setPressure(heap.isCritical() ? Pressure.CRITICAL : Pressure.HIGH);
+            if (!isOpen()) {
+                open(lacksHeap ? "its heap was " + heap.describe() : "its direct memory was " + direct.describe());
+            }
+            // The heap shows the effect of an eviction only after a collection.
+            if (lacksHeap && (collects || heap.used() > heapAtEviction + heap.headroom() / 4)) {
+                heapAtEviction = heap.used();
+                budget.shed(heap.excess());
+            } else if (lacksDirect) {
+                budget.shed(direct.excess());
+            }
+        } else if (isOpen() && nanos.getAsLong() - openedAt >= MIN_OPEN.toNanos()) {
+            close();
+        } else if (isOpen()) {
+            budget.setPressure(Pressure.HIGH);
+        }
+    }
+
+    /** Garbage must never keep new connections out, so the critical level is always confirmed. */
+    private boolean needsCollection(Level heap) {
+        if (heap.isCritical() && budget.pressure() != Pressure.CRITICAL) {
+            return true;
+        }
+        return (isOpen() ? !heap.hasRoom() : heap.isHigh()) && nanos.getAsLong() - nextCollection >= 0;
+    }
+
+    /** The longer the breaker is open, the less likely it is that a further collection finds room. */
+    private void collect() {
+        long start = nanos.getAsLong();
+        meter.collect();
+        long end = nanos.getAsLong();
+        long backoff = isOpen() ? Math.min((end - openedAt) / 2, MAX_COLLECTION_INTERVAL.toNanos()) : 0;
+        nextCollection = end + Math.max(Math.max(MIN_OPEN.toNanos(), backoff), RUN_TIME_PER_PAUSE * (end - start));
+    }
+
+    private void open(String why) {
+        cause = why;
+        openedAt = nanos.getAsLong();
+        heapAtEviction = 0;
+        trips.incrementAndGet();
+        warning().ifPresent(report);
+    }
+
+    private void close() {
+        cause = "";
+        budget.setPressure(Pressure.NONE);
+        report.accept("its memory circuit breaker has closed after "
+                + Duration.ofNanos(nanos.getAsLong() - openedAt).toSeconds() + " s");
+    }
+
+    public boolean isOpen() {
+        return !cause.isEmpty();
+    }
+
+    /** How often the breaker has opened. */
+    public long trips() {
+        return trips.get();
+    }
+
+    /** A sentence for the status of the node, while the breaker is open. */
+    public Optional<String> warning() {
+        String why = cause;
+        return why.isEmpty()
+                ? Optional.empty()
+                : Optional.of("its memory circuit breaker is open, because " + why + ": the node refuses large"
+                        + " requests and reads, and ends the largest waiting calls; if this recurs, raise MUSTER_HEAP");
+    }
+
+    /** Compares a measurement with the thresholds. G1 plans to leave a tenth of the heap free. */
+    private record Level(Usage usage) {
+        long used() {
+            return usage.usedBytes();
+        }
+
+        long free() {
+            return usage.limitBytes() - used();
+        }
+
+        long headroom() {
+            return Math.max(usage.limitBytes() / 10, Math.min(MIN_HEADROOM_BYTES, usage.limitBytes() / 5));
+        }
+
+        boolean hasRoom() {
+            return free() > headroom() + headroom() / 4;
+        }
+
+        boolean isHigh() {
+            return free() <= headroom();
+        }
+
+        boolean isCritical() {
+            return free() <= headroom() / 2;
+        }
+
+        /** What has to be freed so that the breaker does not open again at once. */
+        long excess() {
+            return 2 * headroom() - free();
+        }
+
+        String describe() {
+            return used() * 100 / usage.limitBytes() + " % full (" + Quota.text(used()) + " of "
+                    + Quota.text(usage.limitBytes()) + ")";
+        }
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.memory;
+
+import java.util.function.LongSupplier;
+
+/**
+ * The memory for data that a node derives from its whole state and can compute again. The data gets what the state and
+ * the clients leave, and never keeps a client out. Its one owner counts it while it grows. Thread-safe.
+ */
+public final class DerivedData {
+    private final LongSupplier room;
+    private final Runnable onRefusal;
+    private volatile Runnable drop = () -> {};
+    private volatile long bytes;
+
+    DerivedData(LongSupplier room, Runnable onRefusal) {
+        this.room = room;
+        this.onRefusal = onRefusal;
+    }
+
+    /** Names the task with which the circuit breaker makes the owner drop the data. The task must not block. */
+    public void droppedBy(Runnable task) {
+        drop = task;
+    }
+
+    /** Sets the size that the data is about to have. Returns false, and changes nothing, if there is no room. */
+    public boolean reserve(long totalBytes) {
+        if (totalBytes > room.getAsLong()) {
+            onRefusal.run();
+            return false;
+        }
+        bytes = totalBytes;
+        return true;
+    }
+
+    /** Sets the size of what remains after a computation. */
+    public void keep(long totalBytes) {
+        bytes = totalBytes;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    void drop() {
+        drop.run();
+    }
+}

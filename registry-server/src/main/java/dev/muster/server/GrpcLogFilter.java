@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
+import dev.muster.server.rpc.CallAborts;
+import java.util.Set;
+
+/**
+ * Drops the errors that gRPC logs for a request that it cannot parse, and for a call that ends with unsent data.
+ * The call fails, and the node has no defect. Any client could otherwise fill the log with stack traces. Stateless.
+ */
+final class GrpcLogFilter extends Filter<ILoggingEvent> {
+    private static final Set<String> MESSAGES = Set.of(
+            "INTERNAL: Invalid protobuf byte sequence",
+            CallAborts.RESET,
+            "Stream closed before write could take place");
+
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+        IThrowableProxy thrown = event.getThrowableProxy();
+        boolean isExpected = thrown != null
+                && event.getLoggerName().startsWith("io.grpc.")
+                && MESSAGES.contains(String.valueOf(thrown.getMessage()));
+        return isExpected ? FilterReply.DENY : FilterReply.NEUTRAL;
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.fleet;
+
+import dev.muster.core.name.ServiceName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The hosts of some services, ordered by name. A fleet of pods has as many hosts as instances, so each tally is
+ * created only while it is used. Valid as long as its view.
+ */
+final class HostTallies implements Iterable<Tally<String>> {
+    /** An instance or a loss at a host, or neither for a host that is only in maintenance. */
+    private record Placement(
+            String host,
+            Inventory.@Nullable Item item,
+            @Nullable Loss loss) {}
+
+    private final VisibleFleet view;
+    private final Set<ServiceName> minorServices;
+
+    /** Those of one host are adjacent. */
+    private final List<Placement> placements = new ArrayList<>();
+
+    /** Without a namespace, it adds the hosts in maintenance that have no instance. */
+    HostTallies(VisibleFleet view, List<Tally<ServiceName>> services, String namespace) {
+        this.view = view;
+        this.minorServices =
+                services.stream().filter(Tally::isMinor).map(Tally::name).collect(Collectors.toSet());
+        for (Tally<ServiceName> service : services) {
+            for (Inventory.Item item : service.items()) {
+                item.profile().hosts().forEach(host -> placements.add(new Placement(host, item, null)));
+            }
+            for (Loss loss : service.losses()) {
+                loss.profile().hosts().forEach(host -> placements.add(new Placement(host, null, loss)));
+            }
+        }
+        if (namespace.isEmpty()) {
+            view.hostsInMaintenance().forEach(host -> placements.add(new Placement(host, null, null)));
+        }
+        placements.sort(Comparator.comparing(Placement::host));
+    }
+
+    @Override
+    public Iterator<Tally<String>> iterator() {
+        return new Iterator<>() {
+            private int at;
+
+            @Override
+            public boolean hasNext() {
+                return at < placements.size();
+            }
+
+            @Override
+            public Tally<String> next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                int from = at;
+                String host = placements.get(from).host();
+                while (hasNext() && placements.get(at).host().equals(host)) {
+                    at++;
+                }
+                return tally(host, placements.subList(from, at));
+            }
+        };
+    }
+
+    private Tally<String> tally(String host, List<Placement> atHost) {
+        List<Inventory.Item> items = new ArrayList<>(atHost.size());
+        List<Loss> losses = new ArrayList<>(0);
+        for (Placement each : atHost) {
+            if (each.item() != null) {
+                items.add(each.item());
+            } else if (each.loss() != null) {
+                losses.add(each.loss());
+            }
+        }
+        return view.tally(host, items, losses).among(minorServices);
+    }
+}
