@@ -47,6 +47,12 @@ public final class Release {
                 testClassPath()));
     }
 
+    /** Returns this build with a further option for its JVMs. */
+    public Release with(String jvmOption) {
+        return new Release(
+                Stream.concat(Stream.of(jvmOption), jvmOptions.stream()).toList());
+    }
+
     private static String testClassPath() {
         return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     }

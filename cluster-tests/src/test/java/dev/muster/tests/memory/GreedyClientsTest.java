@@ -42,8 +42,11 @@ final class GreedyClientsTest {
     private static final Shape SHAPE = Shape.LARGE_METADATA;
     private static final String SERVICE = SHAPE.key(0).getService();
 
-    private final TestCluster cluster =
-            TestCluster.named("greedy").nodes(1).release(Release.withHeap(256)).start();
+    private final TestCluster cluster = TestCluster.named("greedy")
+            .setting(Pods.SETTING)
+            .nodes(1)
+            .release(Release.withHeap(256))
+            .start();
     private final TestNode node = cluster.awaitLeader();
     private final RawNode raw = cluster.closedWithCluster(RawNode.at(node.endpoint()));
 
@@ -79,6 +82,39 @@ final class GreedyClientsTest {
             call.sendMessage(frame);
             assertServes(client);
         }
+    }
+
+    @Test
+    void waitersWithLargeBodies() {
+        GreedyCallers.holdLock(raw);
+        try (GreedyCallers callers = new GreedyCallers()) {
+            for (int i = 0; i < 600; i++) {
+                callers.waitForLock(node, 900_000);
+                assertServes(raw);
+            }
+
+            Scrape metrics = Scrape.of(node);
+            assertThat(metrics.trips())
+                    .withFailMessage("only the circuit breaker has kept the node alive")
+                    .isZero();
+            assertThat(metrics.sum("muster_memory_refusals_total")).isPositive();
+        }
+    }
+
+    @Test
+    void monitoringOfAFullRegistryThatHasLostManyPods() {
+        Pods pods = new Pods(node, raw);
+        pods.lose(50_000);
+        pods.fill();
+
+        for (String path :
+                List.of("/metrics", "/metrics/services", "/v1/fleet", "/v1/fleet/hosts", "/metrics/services")) {
+            assertThat(begin(path).finish()).as(path).isEqualTo(Outcome.COMPLETE);
+        }
+
+        Scrape metrics = Scrape.of(node);
+        assertThat(metrics.sum("muster_fleet_hosts")).isGreaterThan(190_000);
+        assertThat(metrics.trips()).isZero();
     }
 
     private static void assertServes(RawNode client) {

@@ -153,9 +153,14 @@ record GrpcRead(String method, List<Message> requests, int messages) implements 
 
     @Override
     public Call start(TestNode node) {
+        return start(node, 1 << 20);
+    }
+
+    /** The transport takes a window of the answer, although the call reads nothing. */
+    Call start(TestNode node, int windowBytes) {
         return new GrpcCall(NettyChannelBuilder.forTarget(node.endpoint())
                 .usePlaintext()
-                .flowControlWindow(1 << 20)
+                .flowControlWindow(windowBytes)
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build());
     }
