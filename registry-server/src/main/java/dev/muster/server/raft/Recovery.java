@@ -61,7 +61,7 @@ public final class Recovery {
 
     private final String clusterId;
     private final List<String> damage = new ArrayList<>();
-    private final DefectLog defects = new DefectLog();
+    private final DefectLog defects = new DefectLog(System::nanoTime);
     private RegistryState state = RegistryState.empty();
     private TermIndex position = TermIndex.INITIAL_VALUE;
 

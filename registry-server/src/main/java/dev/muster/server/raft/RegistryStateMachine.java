@@ -95,7 +95,7 @@ final class RegistryStateMachine extends BaseStateMachine {
     private final String groupId;
     private final SnapshotStore snapshots;
     private final DamagedCopies damagedCopies;
-    private final DefectLog defects = new DefectLog();
+    private final DefectLog defects = new DefectLog(System::nanoTime);
     private final Fatal fatal;
     private final Listener listener;
     private final RaftMetrics metrics;

@@ -3,6 +3,7 @@ package dev.muster.server.replica;
 
 import dev.muster.server.task.MessageThrottle;
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,7 +11,11 @@ import org.slf4j.LoggerFactory;
 public final class DefectLog {
     private static final Logger LOG = LoggerFactory.getLogger(DefectLog.class);
 
-    private final MessageThrottle throttle = new MessageThrottle(System::nanoTime);
+    private final MessageThrottle throttle;
+
+    public DefectLog(LongSupplier nanos) {
+        this.throttle = new MessageThrottle(nanos);
+    }
 
     /** A command of the log entry with this index has thrown the exception. */
     public void add(long index, RuntimeException defect) {

@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
@@ -33,7 +34,7 @@ public final class SingleReplica implements Replica {
 
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
-    private final DefectLog defects = new DefectLog();
+    private final DefectLog defects;
     private final ReplicaListeners listeners = new ReplicaListeners();
     private final ProgressWaiters revisions = new ProgressWaiters(() -> state().revision());
 
@@ -45,6 +46,7 @@ public final class SingleReplica implements Replica {
         this.self = self;
         this.genesis = genesis;
         this.wallMillis = wallMillis;
+        this.defects = new DefectLog(() -> TimeUnit.MILLISECONDS.toNanos(wallMillis.getAsLong()));
         this.executor = executor;
     }
 

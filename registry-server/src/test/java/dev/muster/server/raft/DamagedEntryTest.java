@@ -246,8 +246,8 @@ final class DamagedEntryTest {
                 () -> ReplicaException.notLeader(leader.node(), ""),
                 new NodeMetrics("test").raft());
         return writer.append(batch)
-                .orTimeout(Hang.SECONDS, TimeUnit.SECONDS)
-                .thenCompose(failure -> failure == null ? outcome : CompletableFuture.failedFuture(failure));
+                .thenCompose(failure -> failure == null ? outcome : CompletableFuture.failedFuture(failure))
+                .orTimeout(Hang.SECONDS, TimeUnit.SECONDS);
     }
 
     /** Sends the first entry to a lone follower, through its own transport. */
