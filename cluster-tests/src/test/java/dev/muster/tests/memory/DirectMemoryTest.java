@@ -60,7 +60,8 @@ final class DirectMemoryTest {
             });
             await().until(() -> node.logText().contains("circuit breaker has closed"));
 
-            assertThat(node.logText()).contains("circuit breaker is open, because its direct memory");
+            assertThat(node.logText())
+                    .contains("circuit breaker is open, because its direct memory", "evicting a call of /127.0.0.1");
             assertThat(Scrape.of(node).sum("muster_memory_failed_allocations_total"))
                     .isZero();
             assertThat(raw.lookup(LookupRequest.newBuilder().setService(SERVICE).build())

@@ -68,7 +68,9 @@ final class MixedLoadTest {
             for (TestNode node : cluster.nodes()) {
                 await(node + " answers a large read again").until(() -> {
                     try (Read.Call call = new HttpRead("/metrics/services", "text/plain").start(node)) {
-                        return call.finish() == Read.Outcome.COMPLETE;
+                        Read.Outcome outcome = call.finish();
+                        LOG.info("a large read at {}: {}", node.name(), outcome);
+                        return outcome == Read.Outcome.COMPLETE;
                     }
                 });
             }
@@ -133,6 +135,7 @@ final class MixedLoadTest {
         int count = wave == Wave.READERS_OF_EACH_KIND ? reads.size() : random.nextInt(40, 120);
         int bytes = random.nextInt(200_000, 1_000_000);
         Read read = reads.get(random.nextInt(reads.size()));
+        LOG.info("{} times {} at {}", count, wave == Wave.READERS_OF_ONE_KIND ? read : wave, node.name());
         for (int i = 0; i < count; i++) {
             switch (wave) {
                 case SESSIONS_WITH_LONG_REPLIES -> callers.stallSession(node, LARGE_SERVICE, 3);

@@ -59,7 +59,7 @@ public final class CircuitBreaker {
             heap = new Level(meter.heap());
         }
         Level direct = new Level(meter.direct());
-        boolean lacksHeap = isOpen() || collects ? !heap.hasRoom() : heap.isHigh();
+        boolean lacksHeap = (isOpen() || collects) ? !heap.hasRoom() : heap.isHigh();
         boolean lacksDirect = isOpen() ? !direct.hasRoom() : direct.isHigh();
         if (lacksHeap || lacksDirect) {
             budget.setPressure(heap.isCritical() ? Pressure.CRITICAL : Pressure.HIGH);

@@ -25,6 +25,7 @@ public final class EarlierStates {
     private final long fullStateBytes;
     private final long marginBytes;
     private final LongSupplier stateBytes;
+    private final Runnable onRefusal;
 
     // This object guards the following fields.
 
@@ -36,10 +37,11 @@ public final class EarlierStates {
     private boolean refusesLarge;
 
     /** A state that is larger than {@code fullStateBytes} raises the bound while a reader holds it. */
-    EarlierStates(long fullStateBytes, long marginBytes, LongSupplier stateBytes) {
+    EarlierStates(long fullStateBytes, long marginBytes, LongSupplier stateBytes, Runnable onRefusal) {
         this.fullStateBytes = fullStateBytes;
         this.marginBytes = marginBytes;
         this.stateBytes = stateBytes;
+        this.onRefusal = onRefusal;
     }
 
     /**
@@ -139,9 +141,14 @@ public final class EarlierStates {
 
         /** Sets how much the reader holds that is no part of the state at its start. Returns false if there is no room for that. */
         public boolean owns(long bytes) {
-            if (bytes <= MemoryBudget.SMALL_ANSWER_BYTES) {
-                return true;
+            boolean fits = bytes <= MemoryBudget.SMALL_ANSWER_BYTES || resize(bytes);
+            if (!fits) {
+                onRefusal.run();
             }
+            return fits;
+        }
+
+        private boolean resize(long bytes) {
             synchronized (EarlierStates.this) {
                 long before = ownBytes;
                 ownBytes = bytes;

@@ -70,7 +70,8 @@ public final class MemoryBudget {
     /** {@code nanos} is a monotonic clock. */
     public MemoryBudget(long heapBytes, LongSupplier nanos) {
         this.heapBytes = heapBytes;
-        this.earlierStates = new EarlierStates(heapBytes / 4, heapBytes / 32, () -> stateBytes.getAsLong());
+        this.earlierStates = new EarlierStates(
+                heapBytes / 4, heapBytes / 32, () -> stateBytes.getAsLong(), () -> onRefusal(Use.ANSWERS));
         this.holders = new Holders(nanos);
         this.shortages = new Shortages(nanos);
     }

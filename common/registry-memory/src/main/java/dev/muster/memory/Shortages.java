@@ -13,11 +13,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts and logs the demands that have found no memory. A refused connection gets no error, and Netty reports a failed
- * allocation only to the call that it fails, so the log has to tell. Logs each of the two once a minute. Thread-safe.
+ * allocation only to the call that it fails, so the log has to tell. Each kind of message is throttled. Thread-safe.
  */
 public final class Shortages {
     private static final Logger LOG = LoggerFactory.getLogger(Shortages.class);
     private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final int NAMED_EVICTIONS_PER_INTERVAL = 5;
 
     private final LongSupplier nanos;
 
@@ -27,6 +28,8 @@ public final class Shortages {
     private long failedAllocations;
     private long nextWarning;
     private long nextError;
+    private long evictionsSince;
+    private int namedEvictions;
 
     Shortages(LongSupplier nanos) {
         this.nanos = nanos;
@@ -44,6 +47,21 @@ public final class Shortages {
                             + " MUSTER_HEAP",
                     use.label(),
                     reason.get());
+        }
+    }
+
+    /** Names the first evicted callers of each minute, so that an operator finds the program. */
+    public synchronized void onEviction(@Nullable Object caller) {
+        long now = nanos.getAsLong();
+        if (namedEvictions == 0 || now - evictionsSince >= LOG_INTERVAL_NANOS) {
+            evictionsSince = now;
+            namedEvictions = 0;
+        }
+        if (namedEvictions < NAMED_EVICTIONS_PER_INTERVAL) {
+            namedEvictions++;
+            LOG.warn(
+                    "evicting a call of {} to free its memory: it does not read, or waits with a large request",
+                    caller);
         }
     }
 

@@ -11,7 +11,7 @@ final class EarlierStatesTest {
     private static final long STATE = 64 << 20;
     private static final int MARGIN = 8 << 20;
 
-    private final EarlierStates states = new EarlierStates(STATE, MARGIN, () -> STATE);
+    private final EarlierStates states = new EarlierStates(STATE, MARGIN, () -> STATE, () -> {});
     private final List<String> ended = new ArrayList<>();
 
     @Test

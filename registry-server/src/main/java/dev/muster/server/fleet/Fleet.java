@@ -80,7 +80,8 @@ public final class Fleet {
     }
 
     /**
-     * Computes an answer from a state that is at least as new as the present one.
+     * Computes an answer from a state that is at least as new as the present one. Cancel or fail the result if the caller
+     * has gone: an answer can take a second, in which all others wait.
      *
      * @param identity the principal of the caller
      * @param ageMillis the age of the present state, or -1; 0 for a linearizable read
@@ -90,8 +91,11 @@ public final class Fleet {
             throw unavailable("this node already works on " + MAX_OPEN_REQUESTS + " requests about the fleet");
         }
         CompletableFuture<Round> turn = new CompletableFuture<>();
-        CompletableFuture<R> result = turn.thenApply(round -> answer.apply(new VisibleFleet(
-                round.state(), round.state().header(ageMillis), identity, round.inventory(), journal)));
+        CompletableFuture<R> result = turn.thenApply(round -> {
+            reserveForAnswer(round.inventory());
+            return answer.apply(new VisibleFleet(
+                    round.state(), round.state().header(ageMillis), identity, round.inventory(), journal));
+        });
         var unused = result.whenComplete((value, failure) -> openRequests.release());
         loop.execute(() -> {
             waiting.add(turn);
@@ -134,6 +138,13 @@ public final class Fleet {
         }
     }
 
+    private void reserveForAnswer(Inventory decoded) {
+        reserve(decoded.heapBytes()
+                + PLACEMENT_BYTES * decoded.placements()
+                + (long) SERVICE_BYTES * decoded.services()
+                + (long) LOSS_BYTES * journal.losses().weight());
+    }
+
     /** Throws if there is no room for the history and so many further bytes. */
     private void reserve(long bytes) {
         if (!budget.derived().reserve(journal.heapBytes() + bytes)) {
@@ -171,10 +182,6 @@ public final class Fleet {
             Inventory decoded = Objects.requireNonNullElseGet(inventory.get(), Inventory::new);
             inventory = new SoftReference<>(decoded);
             decoded.update(state.catalog(), this::reserve);
-            reserve(decoded.heapBytes()
-                    + PLACEMENT_BYTES * decoded.placements()
-                    + (long) SERVICE_BYTES * decoded.services()
-                    + (long) LOSS_BYTES * journal.losses().weight());
             read.complete(decoded);
             return;
         }

@@ -92,6 +92,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         return bytes <= RequestMemory.FREE_BYTES
                 ? MemoryBudget.Share.NONE
                 : transfers.budget().holders().add(bytes, () -> {
+                    transfers.budget().shortages().onEviction(context.channel().remoteAddress());
                     var unused = context.close();
                 });
     }

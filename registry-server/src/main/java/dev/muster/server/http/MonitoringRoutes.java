@@ -66,7 +66,9 @@ final class MonitoringRoutes {
     static Router.Route services(LocalClients clients, Function<String, CompletableFuture<Census>> census) {
         return Router.Route.of(HttpMethod.GET, "/metrics/services", (exchange, variables) -> {
             String identity = clients.client(exchange.caller()).view().identity();
-            var unused = census.apply(identity).whenComplete((counted, failure) -> {
+            CompletableFuture<Census> count = census.apply(identity);
+            exchange.whenCancelled(() -> count.cancel(false));
+            var unused = count.whenComplete((counted, failure) -> {
                 if (failure == null) {
                     exchange.respond(new Response(
                             HttpResponseStatus.OK, ServicesPage.CONTENT_TYPE, ServicesPage.of(counted), Map.of()));

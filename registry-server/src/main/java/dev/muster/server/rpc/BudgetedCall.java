@@ -15,6 +15,7 @@ import dev.muster.v1.SessionsGrpc;
 import dev.muster.v1.WatchGrpc;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -235,6 +236,7 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private void abortIfHolding() {
         if (!releaseIfSent() || !MemoryBudget.Share.NONE.equals(request.get())) {
+            budget.shortages().onEviction(getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
             abort.run();
         }
     }

@@ -12,6 +12,7 @@ import dev.muster.v1.Coverage;
 import dev.muster.v1.Header;
 import dev.muster.v1.ListFleetServicesRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -179,6 +180,16 @@ final class FleetTest extends FleetFixture {
         assertThat(budget.used(Use.CACHES)).isZero();
         assertThat(read(VisibleFleet::journal)).isNotSameAs(journal);
         assertThat(summary().getCounts().getLost()).isOne();
+    }
+
+    @Test
+    void noAnswerIsComputedForACallerThatHasGone() {
+        List<String> computed = new ArrayList<>();
+        fleet.read("", 0, view -> computed.add("gone")).cancel(false);
+
+        read(view -> computed.add("waiting"));
+
+        assertThat(computed).containsExactly("waiting");
     }
 
     @Test

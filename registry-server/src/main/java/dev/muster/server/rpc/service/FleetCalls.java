@@ -29,9 +29,11 @@ import dev.muster.v1.ReadOptions;
 import dev.muster.v1.Result;
 import dev.muster.v1.SummarizeFleetRequest;
 import dev.muster.v1.SummarizeFleetResponse;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -129,7 +131,12 @@ public final class FleetCalls extends FleetGrpc.FleetImplBase {
         unary.read(observer, () -> {
             rule.accept(reads.rules().fleet());
             Caller caller = Caller.current();
-            return reads.admit(read).thenCompose(nothing -> fleet.read(caller.identity(), reads.age(read), answer));
+            Context call = Context.current();
+            return reads.admit(read).thenCompose(nothing -> {
+                CompletableFuture<R> result = fleet.read(caller.identity(), reads.age(read), answer);
+                call.addListener(ended -> result.completeExceptionally(new TimeoutException()), Runnable::run);
+                return result;
+            });
         });
     }
 }

@@ -114,7 +114,7 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         this.client = client;
         this.owner = owner;
         this.memory = new FrameMemory(
-                needs.reads().budget(), () -> needs.platform().executor().execute(this::abandon));
+                needs.reads().budget(), () -> needs.platform().executor().execute(this::evict));
         this.replies = new ReplyStream(
                 client,
                 needs.platform().connectionThread(),
@@ -195,6 +195,11 @@ public final class SessionHandler implements StreamObserver<ByteString> {
         if (!client.isReady()) {
             abandon();
         }
+    }
+
+    private void evict() {
+        needs.reads().budget().shortages().onEviction(source());
+        abandon();
     }
 
     /** Frees the requests at once. The session stays, and a client that resumes it sends them again. */
