@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -51,6 +52,7 @@ public final class NodeTls {
 
     private final Optional<TlsPort> http;
     private final InstantSource clock;
+    private volatile Consumer<String> events = event -> {};
 
     /** {@code credentials} returns the newest ones; empty in mode {@link TlsMode#OFF}. */
     NodeTls(TlsMode mode, TlsEngine engine, Optional<Supplier<TlsCredentials>> credentials) {
@@ -67,8 +69,15 @@ public final class NodeTls {
         this.http = credentials.map(newest -> port("HTTP", NodeSslContext.forHttp(newest, engine, clock), clock));
     }
 
-    private static TlsPort port(String name, NodeSslContext context, InstantSource clock) {
-        return new TlsPort(context, new RefusalLog(name, System::nanoTime), clock);
+    /** Names the receiver of reports about clients whose certificate has expired. It must not block. */
+    public void reportExpiredClientsTo(Consumer<String> eventLog) {
+        if (credentials.isPresent()) {
+            events = eventLog;
+        }
+    }
+
+    private TlsPort port(String name, NodeSslContext context, InstantSource clock) {
+        return new TlsPort(context, new RefusalLog(name, System::nanoTime, event -> events.accept(event)), clock);
     }
 
     /**

@@ -3,11 +3,14 @@ package dev.muster.server.tls;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
+import dev.muster.server.task.MessageThrottle;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
@@ -30,11 +33,20 @@ final class RefusalLog {
 
     private final String port;
     private final LongSupplier nanos;
+    private final Consumer<String> events;
+    private final MessageThrottle eventThrottle;
     private final Line refusals = new Line("refused the TLS handshake of");
     private final Line expiries = new Line("closed its connection with");
 
     /** {@code port} is the name of the port, and {@code nanos} is a monotonic clock. */
     RefusalLog(String port, LongSupplier nanos) {
+        this(port, nanos, event -> {});
+    }
+
+    /** {@code events} gets one expired certificate a minute, because that explains the end of leases and locks. */
+    RefusalLog(String port, LongSupplier nanos, Consumer<String> events) {
+        this.events = events;
+        this.eventThrottle = new MessageThrottle(nanos);
         this.port = port;
         this.nanos = nanos;
     }
@@ -48,10 +60,25 @@ final class RefusalLog {
                     peer,
                     cause instanceof NotSslRecordException ? "not a TLS record" : String.valueOf(cause.getMessage()));
         }
+        if (cause instanceof CertificateExpiredException && eventThrottle.isDue(port)) {
+            events.accept(
+                    "has refused a client at " + address(peer) + ": " + printable(String.valueOf(cause.getMessage())));
+        }
     }
 
     void onExpiry(@Nullable SocketAddress peer, PeerCertificate certificate) {
-        expiries.log(peer, certificate.describeExpiry() + "; a new connection needs a renewed certificate");
+        expiries.log(
+                peer, certificate.describeExpiry() + "; this is harmless if the peer reconnects with a renewed one");
+    }
+
+    private static String address(@Nullable SocketAddress peer) {
+        return peer instanceof InetSocketAddress address ? address.getHostString() : "an unknown address";
+    }
+
+    private static String printable(String reason) {
+        return UNPRINTABLE
+                .matcher(Ascii.truncate(reason, MAX_REASON_CHARS, "..."))
+                .replaceAll("?");
     }
 
     private final class Line {
@@ -74,10 +101,8 @@ final class RefusalLog {
                     "the {} port has {} {}: {}{}",
                     port,
                     action,
-                    peer instanceof InetSocketAddress address ? address.getHostString() : "an unknown address",
-                    UNPRINTABLE
-                            .matcher(Ascii.truncate(reason, MAX_REASON_CHARS, "..."))
-                            .replaceAll("?"),
+                    address(peer),
+                    printable(reason),
                     omitted == 0 ? "" : " (" + omitted + " more since the last such line)");
             isLogged = true;
             loggedAt = now;

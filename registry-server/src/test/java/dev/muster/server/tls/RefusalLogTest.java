@@ -6,11 +6,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.server.CapturedLog;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertificateExpiredException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 
 final class RefusalLogTest {
+    @Test
+    void onlyAnExpiredCertificateBecomesAnEventOnceAMinute() {
+        List<String> events = new ArrayList<>();
+        RefusalLog refusals = new RefusalLog("events", () -> 0, events::add);
+        InetSocketAddress peer = InetSocketAddress.createUnresolved("alpha", 1);
+
+        refusals.onHandshakeFailure(peer, new SSLException("unknown authority"));
+        refusals.onHandshakeFailure(peer, new SSLException(new CertificateExpiredException("first")));
+        refusals.onHandshakeFailure(peer, new SSLException(new CertificateExpiredException("second")));
+
+        assertThat(events).containsExactly("has refused a client at alpha: first");
+    }
+
     @Test
     void manyRefusalsMakeOneLineInEachInterval() {
         AtomicLong nanos = new AtomicLong();

@@ -10,6 +10,7 @@ import dev.muster.config.node.Endpoints;
 import dev.muster.files.OutputDraft;
 import dev.muster.host.Deadline;
 import dev.muster.host.StopSignal;
+import dev.muster.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,7 @@ public final class Context {
     private final StopSignal stop;
     private final LongSupplier nanoTime;
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+    private final Set<TlsFiles> watchedFiles = ConcurrentHashMap.newKeySet();
 
     public Context(
             GlobalOptions options,
@@ -98,7 +100,12 @@ public final class Context {
 
     /** Returns a client whose session has this name and this TTL, and may outlast the command. */
     public MusterClient connect(String clientName, Duration sessionTtl) {
-        return connector.connect(settings().named(clientName), sessionTtl);
+        return open(settings().named(clientName), sessionTtl);
+    }
+
+    private MusterClient open(CommandSettings settings, Duration sessionTtl) {
+        settings.tls().filter(watchedFiles::add).ifPresent(files -> CertificateAlarm.start(files, this::warnOnce));
+        return connector.connect(settings, sessionTtl);
     }
 
     /** Runs work that reports every failure by an exception, closes the client, and returns the exit code of success. */
@@ -138,7 +145,7 @@ public final class Context {
 
     /** Runs the work with a client that connects only to the endpoints of these settings, and closes the client. */
     public <T> T callWithoutDiscovery(CommandSettings settings, Function<MusterClient, T> work) {
-        try (MusterClient client = connector.connect(settings.with(settings.endpoints(), false), SESSION_TTL)) {
+        try (MusterClient client = open(settings.with(settings.endpoints(), false), SESSION_TTL)) {
             return work.apply(client);
         }
     }
@@ -155,7 +162,7 @@ public final class Context {
 
     private <T> T callWithClient(Duration sessionTtl, Function<MusterClient, T> work) {
         CommandSettings settings = settings();
-        try (MusterClient client = connector.connect(settings, sessionTtl)) {
+        try (MusterClient client = open(settings, sessionTtl)) {
             try {
                 return work.apply(client);
             } catch (MusterException e) {

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.context;
+
+import dev.muster.tls.CertificateExpiry;
+import dev.muster.tls.TlsFiles;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Says so when the certificate of a running command expires. The nodes then only close its connections, which looks like
+ * an outage. One timer task at a time uses it.
+ */
+final class CertificateAlarm implements Runnable {
+    /** Shorter than the time in which a command loses a lock or a registration with the default ttl. */
+    private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+    private final Supplier<Optional<String>> problem;
+    private final Consumer<String> warn;
+    private final Executor later;
+
+    /** A command that starts with an expired certificate reports that itself. */
+    private boolean wasValid;
+
+    CertificateAlarm(Supplier<Optional<String>> problem, Consumer<String> warn, Executor later) {
+        this.problem = problem;
+        this.warn = warn;
+        this.later = later;
+    }
+
+    /** Watches the files on a daemon thread, until the process ends. A short command never reads them for this. */
+    static void start(TlsFiles files, Consumer<String> warn) {
+        Executor later = CompletableFuture.delayedExecutor(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        later.execute(new CertificateAlarm(() -> CertificateExpiry.problem(files, Instant.now()), warn, later));
+    }
+
+    @Override
+    public void run() {
+        Optional<String> found = problem.get();
+        if (wasValid) {
+            found.ifPresent(warn);
+        }
+        wasValid = found.isEmpty();
+        later.execute(this);
+    }
+}
