@@ -104,6 +104,7 @@ public final class MusterServer implements AutoCloseable {
         this.calls = new PeerCalls(tls);
         this.folder = DataFolder.open(config.data(), config.node(), config.cluster(), random);
         this.reports = new NodeReports(config.node(), calls, loop);
+        tls.reportExpiredClientsTo(reports::add);
         if (!folder.quarantineReport().isEmpty()) {
             reports.add(folder.quarantineReport());
         }
@@ -136,7 +137,6 @@ public final class MusterServer implements AutoCloseable {
                         warnings.stream(),
                         tls.expiryWarning(Instant.now()).stream(),
                         standby.warnings().stream(),
-                        memory.breaker().warning().stream(),
                         checkWarnings.stream())
                 .flatMap(each -> each)
                 .toList();
@@ -211,7 +211,16 @@ public final class MusterServer implements AutoCloseable {
         monitorMembership(folder.identity(), started);
         healthMonitor = HealthMonitor.start(
                 new HealthMonitor.Dependencies(
-                        config, folder, started, health, metrics, calls, reports, fatal, () -> warnings(standby)),
+                        config,
+                        folder,
+                        started,
+                        health,
+                        metrics,
+                        calls,
+                        reports,
+                        fatal,
+                        memory,
+                        () -> warnings(standby)),
                 space,
                 founding.self().clientAddress(),
                 this::taskFailed);

@@ -2,6 +2,7 @@
 package dev.muster.tests.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.muster.testing.Release;
 import dev.muster.testing.TestCluster;
@@ -98,6 +99,7 @@ final class GreedyClientsTest {
                     .withFailMessage("only the circuit breaker has kept the node alive")
                     .isZero();
             assertThat(metrics.sum("muster_memory_refusals_total")).isPositive();
+            await().until(() -> node.status().warnings().toString().contains("for lack of memory"));
         }
     }
 

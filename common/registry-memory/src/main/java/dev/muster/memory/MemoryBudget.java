@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.memory;
 
+import dev.muster.core.Quota;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -29,6 +31,10 @@ public final class MemoryBudget {
     public static final int SMALL_REQUEST_BYTES = 64 * 1024;
 
     private static final int SHORT_CALL_BYTES = 4 * 1024;
+
+    /** What new clients and small requests get at the critical level, so that operators and monitoring can connect. */
+    private static final int CRITICAL_RESERVE_BYTES = 1 << 20;
+
     private static final int RETRY_AFTER_MILLIS = 1_000;
 
     /** Memory that is in use. Thread-safe. */
@@ -59,6 +65,7 @@ public final class MemoryBudget {
     private final Shortages shortages;
     private volatile LongSupplier stateBytes = () -> 0;
     private volatile Pressure pressure = Pressure.NONE;
+    private volatile long criticalClientLimit;
 
     // This object guards the following fields.
 
@@ -152,7 +159,11 @@ public final class MemoryBudget {
     public @Nullable Share forClient(long bytes) {
         long sixteenth = capacity() / 16;
         long limit = Math.min(12 * sixteenth, 15 * sixteenth - requestBytes.get());
-        return take(Use.CLIENTS, clientBytes, bytes, pressure == Pressure.CRITICAL ? 0 : limit);
+        return take(
+                Use.CLIENTS,
+                clientBytes,
+                bytes,
+                pressure == Pressure.CRITICAL ? Math.min(limit, criticalClientLimit) : limit);
     }
 
     /**
@@ -190,7 +201,8 @@ public final class MemoryBudget {
     private long requestRoom(long bytes) {
         long sixteenth = capacity() / 16;
         if (bytes <= SMALL_REQUEST_BYTES) {
-            return pressure == Pressure.CRITICAL ? 0 : Math.min(9 * sixteenth, 14 * sixteenth - clientBytes.get());
+            long limit = Math.min(9 * sixteenth, 14 * sixteenth - clientBytes.get());
+            return pressure == Pressure.CRITICAL ? Math.min(limit, CRITICAL_RESERVE_BYTES) : limit;
         }
         long free = 13 * sixteenth - clientBytes.get() - Math.min(cacheBytes(), 8 * sixteenth);
         return pressure == Pressure.NONE ? Math.min(8 * sixteenth, Math.max(sixteenth, free)) : 0;
@@ -273,12 +285,20 @@ public final class MemoryBudget {
         holders.evictOverdue();
     }
 
+    /** A sentence for the status of the node, if it has refused a demand within the last minute. */
+    public Optional<String> warning() {
+        return shortages.hasRefusedLately()
+                ? Optional.of("it has refused or delayed calls for lack of memory within the last minute: " + describe()
+                        + "; its log names the callers that it evicts; stop those programs, or raise MUSTER_HEAP")
+                : Optional.empty();
+    }
+
     private String describe() {
         return Stream.of(Use.values())
-                .map(use -> use.label() + " have " + used(use))
+                .map(use -> use.label() + " have " + Quota.text(used(use)))
                 .collect(Collectors.joining(
                         ", ",
-                        "of a budget of " + capacity() + " bytes, ",
+                        "of a budget of " + Quota.text(capacity()) + ", ",
                         pressure == Pressure.NONE ? "" : ", and the memory circuit breaker is open"));
     }
 
@@ -289,6 +309,7 @@ public final class MemoryBudget {
     /** Also empties the cache when the pressure ends, because entries remember that a list was too long for it. */
     void setPressure(Pressure measured) {
         if (pressure != measured) {
+            criticalClientLimit = clientBytes.get() + CRITICAL_RESERVE_BYTES;
             pressure = measured;
             cache.clear();
             earlierStates.refuseLarge(measured != Pressure.NONE);

@@ -6,6 +6,6 @@ enum Pressure {
     NONE,
     /** Caches, large requests and large answers get no memory. */
     HIGH,
-    /** That has not helped. Only the short calls of connected clients get memory. */
+    /** That has not helped. New clients and small requests get only a reserve. */
     CRITICAL
 }

@@ -26,6 +26,7 @@ public final class Shortages {
 
     private final Map<Use, Long> refusals = new EnumMap<>(Use.class);
     private long failedAllocations;
+    private long lastRefusal;
     private long nextWarning;
     private long nextError;
     private long evictionsSince;
@@ -40,6 +41,7 @@ public final class Shortages {
     synchronized void onRefusal(Use use, Supplier<String> reason) {
         refusals.merge(use, 1L, Long::sum);
         long now = nanos.getAsLong();
+        lastRefusal = now;
         if (now - nextWarning >= 0) {
             nextWarning = now + LOG_INTERVAL_NANOS;
             LOG.warn(
@@ -48,6 +50,10 @@ public final class Shortages {
                     use.label(),
                     reason.get());
         }
+    }
+
+    synchronized boolean hasRefusedLately() {
+        return !refusals.isEmpty() && nanos.getAsLong() - lastRefusal < LOG_INTERVAL_NANOS;
     }
 
     /** Names the first evicted callers of each minute, so that an operator finds the program. */

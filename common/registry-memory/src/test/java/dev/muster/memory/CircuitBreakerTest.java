@@ -109,19 +109,20 @@ final class CircuitBreakerTest implements MemoryMeter {
     }
 
     @Test
-    void onlyALiveHeapThatKeepsGrowingStopsNewClients() {
+    void onlyACriticalLiveHeapLimitsNewClientsToAReserve() {
         budget.holders().add(Holders.MIN_EVICTED_BYTES - 1, () -> evicted.add("tiny"));
         live = 220;
         breaker.check();
         garbage = 20;
         breaker.check();
-        assertThat(budget.forClient(8_000)).isNotNull();
+        assertThat(budget.forClient(2 * MB)).isNotNull();
 
         live = 240;
         breaker.check();
 
-        assertThat(budget.forClient(8_000)).isNull();
-        assertThat(budget.forRequest(2_000)).isNotNull();
+        assertThat(budget.forClient(8_000)).isNotNull();
+        assertThat(budget.forClient(MB)).isNull();
+        assertThat(budget.forRequest(20_000)).isNotNull();
         assertThat(evicted).isEmpty();
     }
 

@@ -3,6 +3,7 @@ package dev.muster.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -86,6 +87,18 @@ final class MemoryBudgetTest {
         assertThat(isAdmitted).isFalse();
         assertThat(evicted).containsExactly("waiting");
         assertThat(budget.shortages().refusals(use)).isOne();
+    }
+
+    @Test
+    void theStatusHasAWarningForAMinuteAfterARefusal() {
+        assertThat(budget.forRequest(90 * MB)).isNotNull();
+        assertThat(budget.warning()).isEmpty();
+
+        assertThat(budget.forRequest(90 * MB)).isNull();
+        assertThat(budget.warning().orElseThrow()).contains("of a budget of 192 MiB", "requests have 90 MiB");
+
+        nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+        assertThat(budget.warning()).isEmpty();
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.muster.internal.v1.Stamp;
 import dev.muster.server.config.ServerConfig;
 import dev.muster.server.memory.DefaultQuota;
 import dev.muster.server.memory.Heap;
+import dev.muster.server.memory.MemoryMonitor;
 import dev.muster.server.memory.MemoryWarnings;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
@@ -24,6 +25,7 @@ import dev.muster.server.task.TaskFailureListener;
 import dev.muster.server.task.ThreadEventLoop;
 import dev.muster.v1.StatusResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +65,7 @@ public final class HealthMonitor implements AutoCloseable {
             PeerCalls calls,
             NodeReports reports,
             Fatal fatal,
+            MemoryMonitor memory,
             Supplier<List<String>> warnings) {}
 
     private final Dependencies node;
@@ -144,7 +147,9 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     private Findings findings() {
-        List<String> memory = MemoryWarnings.of(node.replica.state(), node.health.memory(), isLeader());
+        List<String> memory =
+                new ArrayList<>(MemoryWarnings.of(node.replica.state(), node.health.memory(), isLeader()));
+        node.memory.warning().ifPresent(memory::add);
         List<String> all = Stream.of(node.warnings.get(), peers.warnings(), memory)
                 .flatMap(List::stream)
                 .toList();

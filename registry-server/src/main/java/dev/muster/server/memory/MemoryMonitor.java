@@ -10,6 +10,7 @@ import dev.muster.server.task.ThreadEventLoop;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.management.ListenerNotFoundException;
@@ -34,6 +35,7 @@ public final class MemoryMonitor implements AutoCloseable {
             .toList();
     private final NotificationListener listener = (notification, context) -> onCollection();
     private final AtomicBoolean isCheckQueued = new AtomicBoolean();
+    private final MemoryBudget budget;
     private final EventLoop loop;
     private final Consumer<String> events;
     private final MessageThrottle throttle;
@@ -44,6 +46,7 @@ public final class MemoryMonitor implements AutoCloseable {
 
     private MemoryMonitor(MemoryBudget budget, Consumer<String> events, TaskFailureListener failures) {
         this.loop = new ThreadEventLoop("memory", failures);
+        this.budget = budget;
         this.events = events;
         this.throttle = new MessageThrottle(loop::nanos);
         this.breaker = new CircuitBreaker(new JvmMemory(), budget, loop::nanos, this::report);
@@ -61,6 +64,11 @@ public final class MemoryMonitor implements AutoCloseable {
         return breaker;
     }
 
+    /** A sentence for the status of the node, while it refuses calls for lack of memory. */
+    public Optional<String> warning() {
+        return breaker.warning().or(budget::warning);
+    }
+
     private void onCollection() {
         if (isCheckQueued.compareAndSet(false, true)) {
             loop.execute(() -> {
@@ -75,7 +83,7 @@ public final class MemoryMonitor implements AutoCloseable {
         if (breaker.isOpen()) {
             isReported = throttle.isDue("open");
             if (isReported) {
-                LOG.warn("this node has nearly run out of memory");
+                LOG.warn("this node has nearly run out of memory, and opens its circuit breaker");
             }
         }
         if (isReported) {
