@@ -234,9 +234,10 @@ public interface MusterClient extends AutoCloseable {
      * Executes one change outside the session. Use this for administration and for instances that must outlive this
      * process: an instance registered this way has no lease and stays listed until it is deregistered.
      *
-     * <p>The client repeats the request only if the previous attempt was certainly not executed.
+     * <p>The client retries with an idempotency key until the request timeout, so the change survives a failover and is
+     * executed at most once. Below feature level 6, the client retries only an attempt that was certainly not executed.
      *
-     * @throws MusterException if the registry refuses the change or does not answer; if only the answer was lost, the
+     * @throws MusterException if the registry refuses the change or does not answer; if no retry learns the outcome, the
      *     fate is {@link MusterException.Fate#UNKNOWN} and the change may be executed, now or later
      */
     WriteResult writeDirect(Change change);

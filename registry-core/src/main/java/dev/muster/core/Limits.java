@@ -14,7 +14,7 @@ public final class Limits {
      * The highest feature level that this version supports. The active level is part of the state. Releases 0.1.0 to 0.5.0
      * have the levels 1 to 5, so the behaviour at these levels never changes.
      */
-    public static final int FEATURE_LEVEL = 5;
+    public static final int FEATURE_LEVEL = 6;
 
     /** From this level on, events and errors have fields for the details that earlier levels have only in their texts. */
     public static final int DETAILS_FEATURE_LEVEL = 5;
@@ -54,6 +54,9 @@ public final class Limits {
 
     /** Number of requests with a key whose results are remembered. */
     public static final int MAX_KEYED_RESULTS = 10_000;
+
+    /** Number of writes with an automatic key whose results are remembered, apart from those with other keys. */
+    public static final int MAX_AUTOMATIC_RESULTS = 10_000;
 
     /** Maximum length of a node's report. */
     public static final int MAX_REPORT_CHARS = 1024;

@@ -8,8 +8,9 @@ import dev.muster.core.hash.Fingerprint;
  * RegistryState#usedBytes}, an estimate that is equal on all nodes. The core never reads the size of a heap. Immutable.
  *
  * <p>Above the quota is a reserve of an eighth of it, see {@code QuotaGate}. Events and tombstones do not count as use, because a removal
- * would otherwise free nothing. They are forgotten earlier instead. So the whole state takes at most 1.25 times the quota,
- * plus the stored results of writes that are always admitted. Only their number is bounded.
+ * would otherwise free nothing. They are forgotten earlier instead, as are the results of automatic keys. So the whole
+ * state takes less than 1.3 times the quota, plus the stored results of writes that are always admitted. Only their
+ * number is bounded.
  *
  * @param bytes the quota; 0 for none
  * @param reserveFrom where the reserve begins: at the quota, or at the use of the moment at which a lower quota was set
@@ -31,6 +32,7 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
 
     private static final int RESERVE_DIVISOR = 8;
     private static final int HISTORY_DIVISOR = 16;
+    private static final int AUTOMATIC_RESULTS_DIVISOR = 32;
 
     /** Returns the quota that an operator sets while the state uses {@code usedBytes}. */
     public static Quota ofOperator(long bytes, long usedBytes) {
@@ -67,6 +69,11 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
     /** How much the newest events may take. */
     public long eventBytes() {
         return isNone() ? Long.MAX_VALUE : bytes / HISTORY_DIVISOR;
+    }
+
+    /** How much the results of writes with an automatic key may take. */
+    public long automaticResultBytes() {
+        return isNone() ? Long.MAX_VALUE : bytes / AUTOMATIC_RESULTS_DIVISOR;
     }
 
     /** How much the tombstones may take: a fixed share, and the part of the quota that is not used. */

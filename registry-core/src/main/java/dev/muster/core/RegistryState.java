@@ -12,6 +12,7 @@ import dev.muster.core.lease.Lease;
 import dev.muster.core.lease.Leases;
 import dev.muster.core.lock.LockHolds;
 import dev.muster.core.maintenance.Maintenances;
+import dev.muster.core.session.AutomaticResults;
 import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Sessions;
 import dev.muster.internal.v1.Settings;
@@ -44,6 +45,7 @@ public final class RegistryState {
     private final OpenPairs pairs;
     private final AccessControl access;
     private final KeyedResults results;
+    private final AutomaticResults automaticResults;
     private final LockHolds locks;
     private final Maintenances maintenance;
     private final Quota quota;
@@ -65,6 +67,7 @@ public final class RegistryState {
         this.pairs = builder.pairs;
         this.access = builder.access;
         this.results = builder.results;
+        this.automaticResults = builder.automaticResults;
         this.locks = builder.locks;
         this.maintenance = builder.maintenance;
         this.quota = builder.quota;
@@ -172,6 +175,10 @@ public final class RegistryState {
         return results;
     }
 
+    public AutomaticResults automaticResults() {
+        return automaticResults;
+    }
+
     public LockHolds locks() {
         return locks;
     }
@@ -184,7 +191,10 @@ public final class RegistryState {
         return quota;
     }
 
-    /** The heap that counts against the {@link Quota}: all but events and tombstones. An estimate that is equal on all nodes. */
+    /**
+     * The heap that counts against the {@link Quota}: all but events, tombstones and the results of automatic keys. An
+     * estimate that is equal on all nodes.
+     */
     public long usedBytes() {
         return usedBytes(catalog, leases, sessions, keyspaces, pairs, access, results, locks, maintenance);
     }
@@ -212,7 +222,7 @@ public final class RegistryState {
 
     /** An upper bound for the heap of the whole state. */
     public long estimatedBytes() {
-        return FIXED_BYTES + usedBytes() + catalog.tombstoneBytes() + events.heapBytes();
+        return FIXED_BYTES + usedBytes() + catalog.tombstoneBytes() + events.heapBytes() + automaticResults.heapBytes();
     }
 
     /** The hash chain over all commands and their results, including rejected commands. */
@@ -240,7 +250,11 @@ public final class RegistryState {
         long withResults = results.size() == 0 ? withAccess : Fingerprint.mix(withAccess, results.fingerprint());
         long withLocks = locks.isEmpty() ? withResults : Fingerprint.mix(withResults, locks.fingerprint());
         long withQuota = quota.isNone() ? withLocks : Fingerprint.mix(withLocks, quota.fingerprint());
-        return maintenance.isEmpty() ? withQuota : Fingerprint.mix(withQuota, maintenance.fingerprint());
+        long withMaintenance =
+                maintenance.isEmpty() ? withQuota : Fingerprint.mix(withQuota, maintenance.fingerprint());
+        return automaticResults.isUnused()
+                ? withMaintenance
+                : Fingerprint.mix(withMaintenance, automaticResults.fingerprint());
     }
 
     private long baseHash() {
@@ -292,6 +306,7 @@ public final class RegistryState {
         private OpenPairs pairs = OpenPairs.empty();
         private AccessControl access = AccessControl.empty();
         private KeyedResults results = KeyedResults.empty();
+        private AutomaticResults automaticResults = AutomaticResults.empty();
         private LockHolds locks = LockHolds.empty();
         private Maintenances maintenance = Maintenances.empty();
         private Quota quota = Quota.NONE;
@@ -316,6 +331,7 @@ public final class RegistryState {
             this.pairs = state.pairs;
             this.access = state.access;
             this.results = state.results;
+            this.automaticResults = state.automaticResults;
             this.locks = state.locks;
             this.maintenance = state.maintenance;
             this.quota = state.quota;
@@ -387,6 +403,11 @@ public final class RegistryState {
 
         public Builder results(KeyedResults results) {
             this.results = results;
+            return this;
+        }
+
+        public Builder automaticResults(AutomaticResults automaticResults) {
+            this.automaticResults = automaticResults;
             return this;
         }
 

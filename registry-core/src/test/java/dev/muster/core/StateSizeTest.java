@@ -9,6 +9,7 @@ import dev.muster.core.catalog.ServiceEntry;
 import dev.muster.core.snapshot.SnapshotCodec;
 import dev.muster.core.snapshot.SnapshotSize;
 import dev.muster.internal.v1.Command;
+import dev.muster.reserved.AutomaticKey;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -112,6 +113,20 @@ final class StateSizeTest {
         for (int i = 0; i < COUNT; i++) {
             Command update = TranscriptLanguage.parse(state, "update web/a weight=" + (i + 1));
             apply(update.toBuilder().setRequestKey("key-" + i).build());
+        }
+        assertCovered(before);
+    }
+
+    @Test
+    void resultsOfAutomaticKeys() throws IOException {
+        apply("register web/a");
+        RegistryState before = state;
+        for (int i = 0; i < COUNT; i++) {
+            String key = new AutomaticKey(state.epochId(), state.revision(), Integer.toString(i)).text();
+            Command rejected = TranscriptLanguage.parse(state, "deregister web/b");
+            state = Registry.apply(
+                            state, rejected.toBuilder().setRequestKey(key).build())
+                    .state();
         }
         assertCovered(before);
     }

@@ -87,7 +87,7 @@ import java.util.Map;
  *
  * <p>Every command accepts the options {@code at=+5s} (the leader's clock relative to the registry's clock),
  * {@code term=2}, {@code by=bob} and {@code as=api}, the authenticated principal. A command in a session has the options {@code session=3 seq=1} and optionally
- * {@code gen=1 ack=1 digest=7}.
+ * {@code gen=1 ack=1 digest=7}. Another command may have an idempotency key: {@code key=k}.
  */
 public final class TranscriptLanguage {
     private final RegistryState state;
@@ -252,6 +252,9 @@ public final class TranscriptLanguage {
     }
 
     private void stampAndSession(Command.Builder command) {
+        if (options.containsKey("key")) {
+            command.setRequestKey(options.remove("key"));
+        }
         String at = option("at", "+0s");
         long millis = at.startsWith("+")
                 ? command.getStamp().getTimeMillis() + millis(at.substring(1))

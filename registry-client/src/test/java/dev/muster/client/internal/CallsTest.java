@@ -11,6 +11,7 @@ import dev.muster.client.Consistency;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.LookupResult;
 import dev.muster.client.Moment;
+import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.NodeAnswer;
@@ -274,10 +275,12 @@ class CallsTest {
     @Test
     void directWriteWhoseTimeEndsWithoutAConnectionIsNotApplied() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                TestClient writer = TestClient.withoutDiscovery(
-                        Duration.ofMillis(200), List.of("127.0.0.1:" + silent.getLocalPort()))) {
+                MusterClient writer = MusterClient.builder()
+                        .endpoints("127.0.0.1:" + silent.getLocalPort())
+                        .requestTimeout(Duration.ofMillis(200))
+                        .connect()) {
             MusterException failure = catchThrowableOfType(
-                    MusterException.class, () -> writer.client.writeDirect(Change.register(TestClient.instance("p1"))));
+                    MusterException.class, () -> writer.writeDirect(Change.register(TestClient.instance("p1"))));
 
             assertThat(failure.fate()).isEqualTo(Fate.NOT_APPLIED);
             assertThat(failure.reason()).isEqualTo(MusterException.Reason.UNAVAILABLE);

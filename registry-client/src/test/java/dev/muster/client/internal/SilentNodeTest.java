@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.Change;
 import dev.muster.client.Consistency;
 import dev.muster.client.LookupQuery;
+import dev.muster.v1.Header;
 import dev.muster.v1.LookupResponse;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.StatusResponse;
@@ -66,7 +67,9 @@ final class SilentNodeTest {
         AtomicInteger probes = new AtomicInteger();
         other.status = request -> {
             probes.incrementAndGet();
-            return StatusResponse.getDefaultInstance();
+            return StatusResponse.newBuilder()
+                    .setHeader(Header.newBuilder().setEpochId(1).setEpochOrdinal(1))
+                    .build();
         };
         other.register =
                 request -> RegisterResponse.newBuilder().setIncarnation(5).build();

@@ -18,6 +18,7 @@ import dev.muster.core.lease.Leases;
 import dev.muster.core.lock.LockHolds;
 import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
+import dev.muster.core.session.AutomaticResults;
 import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Session;
 import dev.muster.core.session.Sessions;
@@ -55,6 +56,7 @@ final class Draft {
     OpenPairs pairs;
     AccessControl access;
     KeyedResults results;
+    AutomaticResults automaticResults;
     LockHolds locks;
     Maintenances maintenance;
     Quota quota;
@@ -88,6 +90,7 @@ final class Draft {
         this.pairs = base.pairs();
         this.access = base.access();
         this.results = base.results();
+        this.automaticResults = base.automaticResults();
         this.locks = base.locks();
         this.maintenance = base.maintenance();
         this.quota = base.quota();
@@ -192,6 +195,7 @@ final class Draft {
         pairs = base.pairs();
         access = base.access();
         results = base.results();
+        automaticResults = base.automaticResults();
         locks = base.locks();
         maintenance = base.maintenance();
         quota = base.quota();
@@ -239,7 +243,7 @@ final class Draft {
         return event;
     }
 
-    /** Makes a new revision without an event. Only locks beyond their budget and sweeps of maintenance do that. */
+    /** Makes a new revision without an event. Only busy locks, sweeps of maintenance and automatic keys do that. */
     void changeWithoutEvent() {
         changedWithoutEvent = true;
     }
@@ -319,7 +323,11 @@ final class Draft {
     /** Builds the outcome of the command. */
     Outcome outcome(CommandResult result) {
         long chain = Fingerprint.mix(base.chain(), fingerprint(command), result.fingerprint());
-        next.sessions(sessions).results(results).locks(locks).chain(chain);
+        next.sessions(sessions)
+                .results(results)
+                .automaticResults(automaticResults)
+                .locks(locks)
+                .chain(chain);
         return createsRevision() ? changedOutcome(result) : unchangedOutcome(result);
     }
 

@@ -9,6 +9,7 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.wire.WireWriter;
 import dev.muster.internal.v1.Command;
+import dev.muster.reserved.AutomaticKey;
 import dev.muster.v1.Error;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  * <li>{@link TermGate} accepts only commands of the current term, so that a deposed leader changes nothing.
  * <li>{@link SessionGate} accepts only the next write of a session. For a repeated write it returns the stored result,
- * and the write is not executed again. {@link RequestKeyGate} does the same for writes outside of sessions that have a key.
+ * and the write is not executed again. {@link RequestKeyGate} and {@link AutomaticKeyGate} do the same for writes
+ * outside of sessions that have a key.
  * <li>The operation runs on a {@link Draft}. If it changes something, it emits events, and there is a new revision. If
  * it is rejected, also by the {@link QuotaGate}, its changes are discarded, and only its result is stored in the session.
  * </ol>
@@ -56,9 +58,7 @@ public final class Registry {
             if (storedResult == null) {
                 storedResult = RequestKeyGate.admit(draft);
             }
-            return storedResult == null
-                    ? SessionGate.storeResult(draft, executeOrReject(draft))
-                    : draft.outcome(storedResult);
+            return storedResult == null ? SessionGate.storeResult(draft, decide(draft)) : draft.outcome(storedResult);
         } catch (Rejection rejection) {
             return draft.outcome(CommandResult.of(rejection.toResult(state.featureLevel())));
         } catch (RuntimeException defect) {
@@ -68,11 +68,19 @@ public final class Registry {
         }
     }
 
+    private static CommandResult decide(Draft draft) {
+        AutomaticKey key = AutomaticKeyGate.keyOf(draft);
+        if (key != null) {
+            return AutomaticKeyGate.decideOnce(draft, key, () -> executeOrReject(draft));
+        }
+        CommandResult result = executeOrReject(draft);
+        RequestKeyGate.store(draft, result);
+        return result;
+    }
+
     private static CommandResult executeOrReject(Draft draft) {
         try {
-            CommandResult result = executeWithin(draft.base().quota(), draft);
-            RequestKeyGate.store(draft, result);
-            return result;
+            return executeWithin(draft.base().quota(), draft);
         } catch (Rejection rejection) {
             draft.rollback();
             return CommandResult.of(rejection.toResult(draft.base().featureLevel()));

@@ -4,6 +4,7 @@ package dev.muster.core.apply;
 import dev.muster.core.EpochPosition;
 import dev.muster.core.RegistryState;
 import dev.muster.core.lease.Lease;
+import dev.muster.core.session.AutomaticResults;
 import dev.muster.core.session.Sessions;
 import dev.muster.internal.v1.Genesis;
 import dev.muster.v1.EventType;
@@ -30,6 +31,7 @@ final class Restoration {
         EpochPosition first = EpochPosition.afterRestore(base, timeMillis);
         draft.beginEpoch(genesis, first);
         draft.sessions = Sessions.empty();
+        draft.automaticResults = AutomaticResults.empty();
         for (Lease lease : base.leases().all()) {
             draft.leases = draft.leases.with(new Lease(lease.id(), lease.ttlMillis(), 0, 0, lease.owner()));
         }

@@ -41,6 +41,8 @@ enum SnapshotSection {
     LOCK_BUDGET(17),
     /** {@link dev.muster.internal.v1.MaintenanceEntry}s, ordered by scope. Requires feature level 5. */
     MAINTENANCE(18),
+    /** {@link dev.muster.internal.v1.AutomaticResultRecord}s, the oldest first. Requires feature level 6. */
+    AUTOMATIC_RESULTS(19),
     /** Not records, but the length and checksum of everything before. */
     END(255);
 

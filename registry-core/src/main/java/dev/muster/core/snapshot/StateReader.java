@@ -29,12 +29,15 @@ import dev.muster.core.lock.LockHolds;
 import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
 import dev.muster.core.name.ServiceName;
+import dev.muster.core.session.AutomaticResult;
+import dev.muster.core.session.AutomaticResults;
 import dev.muster.core.session.KeyedResult;
 import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Session;
 import dev.muster.core.session.Session.StoredOutcome;
 import dev.muster.core.session.Sessions;
 import dev.muster.core.snapshot.SnapshotCodec.Snapshot;
+import dev.muster.internal.v1.AutomaticResultRecord;
 import dev.muster.internal.v1.BudgetRecord;
 import dev.muster.internal.v1.KeyRangeRecord;
 import dev.muster.internal.v1.KeyedResultRecord;
@@ -76,6 +79,7 @@ final class StateReader implements FrameReader.Sink {
     private OpenPairs pairs = OpenPairs.empty();
     private AccessControl access = AccessControl.empty();
     private KeyedResults results = KeyedResults.empty();
+    private AutomaticResults automaticResults = AutomaticResults.empty();
     private LockHolds locks = LockHolds.empty();
     private Maintenances maintenance = Maintenances.empty();
 
@@ -104,6 +108,7 @@ final class StateReader implements FrameReader.Sink {
             case LOCKS -> add(LockRecord.parseFrom(record));
             case LOCK_BUDGET -> add(LockBudgetRecord.parseFrom(record));
             case MAINTENANCE -> maintenance = maintenance.with(MaintenanceEntry.parseFrom(record));
+            case AUTOMATIC_RESULTS -> add(AutomaticResultRecord.parseFrom(record));
             case END -> throw new IllegalStateException("the end has no records");
         }
     }
@@ -127,6 +132,7 @@ final class StateReader implements FrameReader.Sink {
                 .pairs(pairs)
                 .access(access)
                 .results(results)
+                .automaticResults(automaticResults.withCompleteFrom(stateRecord.getAutomaticResultsFrom()))
                 .locks(locks)
                 .maintenance(maintenance)
                 .quota(new Quota(
@@ -272,6 +278,11 @@ final class StateReader implements FrameReader.Sink {
                 record.getLease(),
                 record.getKind(),
                 record.hasKey() ? InstanceName.of(record.getKey()) : null));
+    }
+
+    private void add(AutomaticResultRecord record) {
+        AutomaticResult.Id id = new AutomaticResult.Id(record.getRevision(), record.getHash());
+        automaticResults = automaticResults.with(new AutomaticResult(id, record.getResult()));
     }
 
     private void add(KeyedResultRecord record) {

@@ -16,10 +16,12 @@ import dev.muster.core.lock.EventBudget;
 import dev.muster.core.lock.LockHold;
 import dev.muster.core.maintenance.Scope;
 import dev.muster.core.name.InstanceName;
+import dev.muster.core.session.AutomaticResult;
 import dev.muster.core.session.KeyedResult;
 import dev.muster.core.session.Session;
 import dev.muster.core.session.Session.StoredOutcome;
 import dev.muster.core.snapshot.SnapshotCodec.Position;
+import dev.muster.internal.v1.AutomaticResultRecord;
 import dev.muster.internal.v1.BudgetRecord;
 import dev.muster.internal.v1.KeyRangeRecord;
 import dev.muster.internal.v1.KeyedResultRecord;
@@ -84,6 +86,9 @@ final class StateWriter {
         writeLocks();
         for (MaintenanceEntry entry : state.maintenance().after(Scope.LOWEST)) {
             out.write(SnapshotSection.MAINTENANCE, entry);
+        }
+        for (AutomaticResult result : state.automaticResults().all()) {
+            out.write(SnapshotSection.AUTOMATIC_RESULTS, record(result));
         }
         out.end();
     }
@@ -187,6 +192,7 @@ final class StateWriter {
                 .setQuotaBytes(state.quota().bytes())
                 .setQuotaReserveFrom(state.quota().reserveFrom())
                 .setQuotaByOperator(state.quota().byOperator())
+                .setAutomaticResultsFrom(state.automaticResults().completeFrom())
                 .build();
     }
 
@@ -208,6 +214,14 @@ final class StateWriter {
         return KeyRangeRecord.newBuilder()
                 .setKeyspace(keyspace.spec().name())
                 .setRange(range.toProto())
+                .build();
+    }
+
+    private static AutomaticResultRecord record(AutomaticResult result) {
+        return AutomaticResultRecord.newBuilder()
+                .setRevision(result.id().revision())
+                .setHash(result.id().hash())
+                .setResult(result.result())
                 .build();
     }
 

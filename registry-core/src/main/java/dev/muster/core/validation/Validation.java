@@ -44,7 +44,7 @@ import java.util.Set;
  */
 public final class Validation {
     private static final Validation[] BY_LEVEL = {
-        new Validation(1), new Validation(2), new Validation(3), new Validation(4), new Validation(5)
+        new Validation(1), new Validation(2), new Validation(3), new Validation(4), new Validation(5), new Validation(6)
     };
 
     private final int level;
@@ -61,8 +61,8 @@ public final class Validation {
     }
 
     /**
-     * Returns the rules of a feature level. The rules of levels 1 to 4 and the messages of their rejections are frozen: nodes
-     * of releases 0.1.0 to 0.4.0 apply the same commands, and all nodes of a cluster compare hashes over the results.
+     * Returns the rules of a feature level. The rules of levels 1 to 5 and the messages of their rejections are frozen: nodes
+     * of releases 0.1.0 to 0.5.0 apply the same commands, and all nodes of a cluster compare hashes over the results.
      *
      * @param featureLevel the active feature level of the cluster; 0 (the cluster is not created yet) counts as 1
      */

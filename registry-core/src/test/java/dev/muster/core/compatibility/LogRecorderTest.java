@@ -49,7 +49,6 @@ final class LogRecorderTest {
             Reason.REASON_UNKNOWN_OUTCOME,
             Reason.REASON_TOO_OLD,
             Reason.REASON_INTERNAL,
-            Reason.REASON_NOT_RETAINED,
             Reason.REASON_UNAUTHENTICATED,
             Reason.UNRECOGNIZED);
 

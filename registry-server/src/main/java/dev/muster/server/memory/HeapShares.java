@@ -5,7 +5,7 @@ import dev.muster.core.Quota;
 import java.util.Optional;
 
 /**
- * How much of its heap a node can give to the state. With reserve and history, a state takes up to 1.25 times its {@link Quota}, and a
+ * How much of its heap a node can give to the state. With reserve and history, a state takes up to 1.3 times its {@link Quota}, and a
  * follower that installs a snapshot has two states for a moment. Stateless.
  */
 public final class HeapShares {

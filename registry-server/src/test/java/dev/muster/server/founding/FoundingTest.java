@@ -182,7 +182,7 @@ final class FoundingTest {
         others.answers("h3:1", empty("n3", "s3"));
         assertThatThrownBy(() -> founding().decide())
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("is at feature level 6, this version supports level 5")
+                .hasMessageContaining("is at feature level 7, this version supports level 6")
                 .extracting(e -> ((StorageException) e).kind())
                 .isEqualTo(StorageException.Kind.NEWER);
         assertThat(folder.identity().phase()).isEqualTo(Identity.Phase.FORMATTED);

@@ -66,7 +66,7 @@ final class FeatureLevelUpgradeTest {
     void levelsOutsideOfWhatTheLeaderSupportsAreRefused() {
         assertThatThrownBy(() -> raise(Limits.FEATURE_LEVEL + 1))
                 .isInstanceOf(Rejection.class)
-                .hasMessageContaining("level: 6 (expected: 1, the active one, to 5)");
+                .hasMessageContaining("level: 7 (expected: 1, the active one, to 6)");
         raise(0);
         assertThatThrownBy(() -> raise(1)).isInstanceOf(Rejection.class);
     }

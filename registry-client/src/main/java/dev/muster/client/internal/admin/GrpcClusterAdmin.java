@@ -78,8 +78,9 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
                 .setNode(Objects.requireNonNull(node, "node"))
                 .setReplaces(replaced)
                 .build();
-        return ClusterMapper.joinStep(blocking.await(calls.write(ClusterGrpc.getAddMemberMethod(), request))
-                .getStep());
+        return ClusterMapper.joinStep(
+                blocking.await(calls.writes().idempotent(ClusterGrpc.getAddMemberMethod(), request))
+                        .getStep());
     }
 
     @Override
@@ -87,7 +88,7 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
         RemoveMemberRequest request = RemoveMemberRequest.newBuilder()
                 .setNode(Objects.requireNonNull(node, "node"))
                 .build();
-        blocking.await(calls.write(ClusterGrpc.getRemoveMemberMethod(), request));
+        blocking.await(calls.writes().idempotent(ClusterGrpc.getRemoveMemberMethod(), request));
     }
 
     @Override
@@ -95,14 +96,20 @@ public final class GrpcClusterAdmin implements ClusterAdmin {
         Objects.requireNonNull(node, "node");
         TransferLeadershipRequest request =
                 TransferLeadershipRequest.newBuilder().setNode(node).build();
-        return blocking.await(calls.write(ClusterGrpc.getTransferLeadershipMethod(), request))
-                .getLeader();
+        var method = ClusterGrpc.getTransferLeadershipMethod();
+        // Without a name, a second execution would move the leadership once more.
+        var transfer = node.isEmpty()
+                ? calls.writes().single(method, request)
+                : calls.writes().idempotent(method, request);
+        return blocking.await(transfer).getLeader();
     }
 
     @Override
     public int finishUpgrade() {
-        return blocking.await(calls.write(
-                        ClusterGrpc.getRaiseFeatureLevelMethod(), RaiseFeatureLevelRequest.getDefaultInstance()))
+        return blocking.await(calls.writes()
+                        .idempotent(
+                                ClusterGrpc.getRaiseFeatureLevelMethod(),
+                                RaiseFeatureLevelRequest.getDefaultInstance()))
                 .getLevel();
     }
 

@@ -73,7 +73,7 @@ final class ClusterIdentityCheck {
         admittedNodes.remove(address);
     }
 
-    private static Header header(Object answer) {
+    static Header header(Object answer) {
         if (answer instanceof Message message) {
             FieldDescriptor field = message.getDescriptorForType().findFieldByName("header");
             if (field != null && message.getField(field) instanceof Header header) {

@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Unary calls: reads, administration, and writes outside the session.
  *
- * <p>A read is tried at one node after the other until the request timeout. Any other call is repeated only if the
- * previous attempt was certainly not executed. Unless the caller names the node, a node outside of the {@link HomeCluster}
+ * <p>A read is tried at one node after the other until the request timeout, and so is a write that is safe to repeat.
+ * Any other write is repeated only if the previous attempt was certainly not executed.
+ * Unless the caller names the node, a node outside of the {@link HomeCluster}
  * counts as one that has failed. A call for which a node has no memory goes on at the others. The home stays, because
  * that node still serves the streams that it has admitted. Thread-safe.
  */
@@ -62,6 +63,7 @@ public final class UnaryCalls {
     private final RandomGenerator random;
     private final ClusterIdentityCheck guard;
     private final LeaderCalls leader;
+    private final DirectWrites writes;
     private final HedgedCall.Route toHome = new ToHome();
 
     /** This field and those below are confined to the event loop. */
@@ -93,6 +95,7 @@ public final class UnaryCalls {
         this.timeout = timeout;
         this.random = random;
         this.leader = new LeaderCalls(loop, nodePool, this, guard);
+        this.writes = new DirectWrites(loop, this, timeout, random);
     }
 
     /** Returns the hedged calls that begin at the leader. */
@@ -116,22 +119,40 @@ public final class UnaryCalls {
         return share.compareTo(MIN_ATTEMPT_TIMEOUT) < 0 ? MIN_ATTEMPT_TIMEOUT : share;
     }
 
-    /** Writes to any node, and to another one only if the first has certainly not executed the request. */
+    /** Returns the writes that need another treatment than {@link #write}. */
+    public DirectWrites writes() {
+        return writes;
+    }
+
+    /** Writes through any node, with an automatic idempotency key. */
     public <Q, R> CompletableFuture<R> write(MethodDescriptor<Q, R> method, Q request) {
-        Call<Q, R> call = new Call<>(method, request, false, null, loop.nanoTime() + timeout.toNanos());
-        loop.execute(() -> Futures.whenDone(selectAnsweringNode(), (status, failure) -> call.run()));
+        return writes.keyed(method, request);
+    }
+
+    /** Makes the attempts of a write. Called on the event loop, where the result completes. */
+    <Q, R> CompletableFuture<R> attemptWrite(
+            MethodDescriptor<Q, R> method, Q request, WriteAttempts attempts, long deadlineNanos) {
+        Call<Q, R> call = new Call<>(method, request, false, null, deadlineNanos);
+        call.write = attempts;
+        call.run();
         return call.answer;
     }
 
-    /** A write cannot leave a node that hangs, so it is sent to one that has just answered, if there is a choice. */
-    private CompletableFuture<?> selectAnsweringNode() {
+    /**
+     * A write without a key cannot leave a node that hangs, so writes go to one that has just answered, if there is a
+     * choice. Completes on the event loop: with the status of that node, or with null if none was asked.
+     */
+    CompletableFuture<?> selectAnsweringNode(boolean needsStatus, long deadlineNanos) {
+        boolean hasChoice = nodePool.addresses().size() > 1;
         boolean hasAnswered =
                 nodePool.home().equals(answeredAddress) && loop.nanoTime() - answeredNanos < RECENTLY.toNanos();
-        if (hasAnswered || nodePool.addresses().size() == 1) {
+        if (!needsStatus && (hasAnswered || !hasChoice)) {
             return CompletableFuture.completedFuture(null);
         }
         if (probe.isDone()) {
-            probe = hedge(loop.nanoTime() + timeout.toNanos() / 2, this::askUnlessTlsMismatch);
+            probe = hasChoice
+                    ? hedge(deadlineNanos, this::askUnlessTlsMismatch)
+                    : read(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), deadlineNanos);
         }
         return probe;
     }
@@ -261,6 +282,7 @@ public final class UnaryCalls {
         private final CompletableFuture<R> answer = new CompletableFuture<>();
         private final long deadline;
         private final Backoff backoff = backoff();
+        private WriteAttempts write = WriteAttempts.single();
         private boolean isStep;
         private boolean waits;
         private boolean hasAlternative;
@@ -389,7 +411,7 @@ public final class UnaryCalls {
                     .withDeadline(loop.deadlineAfter(limit))
                     .withStreamTracerFactory(new ProgressTracer(() -> sent = true, () -> hasLongAnswer = true));
             try {
-                ClientCall<S, A> call = channel().newCall(called, options);
+                ClientCall<S, A> call = write.withKey(channel()).newCall(called, options);
                 ClientCalls.asyncUnaryCall(call, message, observer);
                 current = call;
             } catch (IllegalArgumentException e) {
@@ -427,10 +449,10 @@ public final class UnaryCalls {
 
         private Duration remainingTime() {
             Duration remaining = Duration.ofNanos(Math.max(1, deadline - loop.nanoTime()));
-            return read
-                            && fixedAddress == null
-                            && !hasLongAnswer
-                            && attemptTimeout().compareTo(remaining) < 0
+            if (!read) {
+                return write.timeLimit(attemptTimeout(), remaining);
+            }
+            return fixedAddress == null && !hasLongAnswer && attemptTimeout().compareTo(remaining) < 0
                     ? attemptTimeout()
                     : remaining;
         }
@@ -438,6 +460,9 @@ public final class UnaryCalls {
         private void attemptFailed(CallFailure failure) {
             if (isWithdrawn()) {
                 return;
+            }
+            if (sent) {
+                write.failed(address, failure);
             }
             // A node that lacks the method has answered, too. The hedged call goes on there with another one.
             if (failure.answered() || (isStep && failure.error().getReason() == Reason.REASON_UNSUPPORTED)) {
@@ -500,12 +525,12 @@ public final class UnaryCalls {
                 return read && ++unsupportedAnswers < nodePool.addresses().size();
             }
             if (!failure.answered()) {
-                return reason == Reason.REASON_UNAVAILABLE && (read || !failure.delivered());
+                return reason == Reason.REASON_UNAVAILABLE && (read || write.isRepeatable() || !failure.delivered());
             }
             if (reason == Reason.REASON_TOO_OLD) {
                 return read && ++tooOldAnswers < nodePool.addresses().size();
             }
-            return read ? Retry.READ.follows(reason) : Retry.ANY_CALL.follows(reason);
+            return read || write.isRepeatable() ? Retry.READ.follows(reason) : Retry.ANY_CALL.follows(reason);
         }
 
         private boolean isNodeSpecific(CallFailure failure) {

@@ -7,7 +7,7 @@ import dev.muster.client.MusterException.Reason;
 public enum Retry {
     /** Any call: it was certainly not executed. */
     ANY_CALL,
-    /** A read changes nothing, and another node may have newer data. */
+    /** A read changes nothing, and another node may have newer data. Also a direct write that is safe to repeat. */
     READ,
     /** The session sends the write with the same sequence, so the registry executes it once. */
     SESSION_WRITE,

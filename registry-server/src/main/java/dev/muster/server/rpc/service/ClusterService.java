@@ -141,8 +141,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void setQuota(SetQuotaRequest request, StreamObserver<QuotaResponse> observer) {
-        unary.write(
-                observer, () -> quota.set(request.getBytes(), Caller.current().stamp()), done -> quota.describe());
+        unary.write(observer, () -> quota.set(request.getBytes(), Caller.current()), done -> quota.describe());
     }
 
     @Override

@@ -4,15 +4,17 @@ package dev.muster.server.rpc.service;
 import dev.muster.core.Quota;
 import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
+import dev.muster.core.hash.Fingerprint;
 import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.SetQuota;
-import dev.muster.internal.v1.Stamp;
+import dev.muster.reserved.AutomaticKey;
 import dev.muster.server.health.NodeHealth;
 import dev.muster.server.memory.HeapShares;
 import dev.muster.server.memory.Memory;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
+import dev.muster.server.rpc.access.Caller;
 import dev.muster.v1.QuotaResponse;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
@@ -43,7 +45,7 @@ record QuotaCalls(Replica replica, NodeHealth health) {
     }
 
     /** With 0 bytes, the quota follows the heaps again. */
-    CompletableFuture<Result> set(long bytes, Stamp caller) {
+    CompletableFuture<Result> set(long bytes, Caller caller) {
         WriteRules.requireLevel(replica, Quota.FEATURE_LEVEL, "a quota that an operator sets");
         Memory memory = health.memory();
         if (memory.smallestHeapBytes() == 0) {
@@ -57,8 +59,13 @@ record QuotaCalls(Replica replica, NodeHealth health) {
             checkFits(bytes, memory.smallestHeapBytes());
             change.setBytes(bytes).setSource(SetQuota.Source.SOURCE_OPERATOR);
         }
-        return replica.submit(
-                Command.newBuilder().setStamp(caller).setSetQuota(change).build());
+        Command.Builder command = Command.newBuilder().setStamp(caller.stamp()).setSetQuota(change);
+        if (AutomaticKey.parse(caller.requestKey()) != null) {
+            // The digest is that of the request, because the next leader may compute another default.
+            command.setRequestKey(caller.requestKey())
+                    .setDigest(Fingerprint.mix(Command.SET_QUOTA_FIELD_NUMBER, bytes));
+        }
+        return replica.submit(command.build());
     }
 
     private static void checkFits(long bytes, long smallestHeap) {

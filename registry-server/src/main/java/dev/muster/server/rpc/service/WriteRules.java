@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
-import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
 import dev.muster.core.validation.Validation;
 import dev.muster.server.replica.Replica;
@@ -13,6 +12,9 @@ import java.util.function.Consumer;
  * rejection says how to raise the level. Stateless, thus thread-safe.
  */
 public final class WriteRules {
+    /** The last feature level that has changed which requests are valid. */
+    private static final int NEWEST_RULES = 5;
+
     private WriteRules() {}
 
     /** Rejects an invalid write. */
@@ -25,9 +27,9 @@ public final class WriteRules {
         }
     }
 
-    /** Whether the active feature level is the highest one that this release supports. */
+    /** Whether the active feature level allows all requests that this release knows. */
     public static boolean allowAll(Replica replica) {
-        return replica.state().featureLevel() == Limits.FEATURE_LEVEL;
+        return replica.state().featureLevel() >= NEWEST_RULES;
     }
 
     /**
@@ -36,7 +38,7 @@ public final class WriteRules {
      */
     public static void checkLevel(Replica replica, Consumer<Validation> rule) {
         int active = replica.state().featureLevel();
-        if (active == Limits.FEATURE_LEVEL) {
+        if (active >= NEWEST_RULES) {
             return;
         }
         try {
@@ -49,11 +51,11 @@ public final class WriteRules {
     }
 
     private static boolean isAllowedLater(int active, Consumer<Validation> rule) {
-        if (active == Limits.FEATURE_LEVEL) {
+        if (active >= NEWEST_RULES) {
             return false;
         }
         try {
-            rule.accept(Validation.forFeatureLevel(Limits.FEATURE_LEVEL));
+            rule.accept(Validation.forFeatureLevel(NEWEST_RULES));
             return true;
         } catch (Rejection refusal) {
             return false;
@@ -75,7 +77,7 @@ public final class WriteRules {
     private static Rejection needsHigherLevel(String message, int active) {
         return Rejection.of(
                 Reason.REASON_UNSUPPORTED,
-                message + "; feature level " + Limits.FEATURE_LEVEL + " allows it, but level " + active
+                message + "; feature level " + NEWEST_RULES + " allows it, but level " + active
                         + " is active: when all nodes run the new release, use 'muster upgrade finish'");
     }
 }

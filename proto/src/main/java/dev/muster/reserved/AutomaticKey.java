@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.reserved;
+
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An idempotency key that a client library chooses for one write. The key names a position that the registry had
+ * reached before the first attempt. So the registry can tell a new key from a key whose result it may have forgotten.
+ * The text form decides results of the core, and never changes. Immutable.
+ *
+ * @param epochId the epoch of a recent response
+ * @param revision the revision of that response
+ * @param nonce a random text that distinguishes the writes with this position
+ */
+public record AutomaticKey(long epochId, long revision, String nonce) {
+    /** Below this level, the registry takes such a key for one that an application has chosen. */
+    public static final int FEATURE_LEVEL = 6;
+
+    private static final String PREFIX = "muster-auto:";
+    private static final Pattern FORM = Pattern.compile(PREFIX + "([0-9a-f]{16}):([0-9]{1,18}):([0-9a-f-]+)");
+
+    /** Returns null for any other idempotency key. */
+    public static @Nullable AutomaticKey parse(String text) {
+        if (!text.startsWith(PREFIX)) {
+            return null;
+        }
+        Matcher parts = FORM.matcher(text);
+        return parts.matches()
+                ? new AutomaticKey(
+                        Long.parseUnsignedLong(parts.group(1), 16), Long.parseLong(parts.group(2)), parts.group(3))
+                : null;
+    }
+
+    /** The value of the header {@code Idempotency-Key}. */
+    public String text() {
+        return PREFIX + HexFormat.of().toHexDigits(epochId) + ":" + revision + ":" + nonce;
+    }
+}

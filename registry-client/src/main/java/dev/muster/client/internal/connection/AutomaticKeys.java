@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.reserved.AutomaticKey;
+import dev.muster.v1.Header;
+import dev.muster.v1.StatusResponse;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Creates the idempotency keys of direct writes from the newest position that a response has shown. Confined to the
+ * event loop.
+ */
+final class AutomaticKeys {
+    /** The older its position, the sooner a key counts as forgotten. An old feature level may have been raised. */
+    private static final Duration MAX_AGE = Duration.ofSeconds(10);
+
+    private final LongSupplier nanos;
+    private final RandomGenerator random;
+    private Header position = Header.getDefaultInstance();
+    private int featureLevel;
+    private long validUntil;
+
+    AutomaticKeys(LongSupplier nanos, RandomGenerator random) {
+        this.nanos = nanos;
+        this.random = random;
+        this.validUntil = nanos.getAsLong();
+    }
+
+    /** Whether the next key needs the status of a node. */
+    boolean needsStatus() {
+        return validUntil - nanos.getAsLong() <= 0;
+    }
+
+    /** Returns a new key; empty unless the cluster is known to support automatic keys. */
+    Optional<AutomaticKey> next() {
+        return needsStatus() || !isSupported()
+                ? Optional.empty()
+                : Optional.of(new AutomaticKey(
+                        position.getEpochId(), position.getRevision(), Long.toHexString(random.nextLong())));
+    }
+
+    /** Learns the position from any response, and the feature level from a status. */
+    void observe(Object response) {
+        Header header = ClusterIdentityCheck.header(response);
+        if (header.getEpochId() == 0) {
+            return;
+        }
+        if (header.getEpochId() != position.getEpochId()) {
+            // Only a restore can lower the revision or the level.
+            position = header;
+            featureLevel = 0;
+            validUntil = nanos.getAsLong();
+        } else if (header.getRevision() > position.getRevision()) {
+            position = header;
+        }
+        if (response instanceof StatusResponse status) {
+            featureLevel = Math.max(featureLevel, status.getFeatureLevel());
+        }
+        if (response instanceof StatusResponse || isSupported()) {
+            validUntil = nanos.getAsLong() + MAX_AGE.toNanos();
+        }
+    }
+
+    private boolean isSupported() {
+        return featureLevel >= AutomaticKey.FEATURE_LEVEL;
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.ConfirmRequest;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Writes outside the session. A write whose attempt has an unknown outcome is repeated until the request timeout, if
+ * that is safe. Thread-safe.
+ */
+public final class DirectWrites {
+    private final EventLoop loop;
+    private final UnaryCalls calls;
+    private final Duration timeout;
+    private final AutomaticKeys keys;
+
+    DirectWrites(EventLoop loop, UnaryCalls calls, Duration timeout, RandomGenerator random) {
+        this.loop = loop;
+        this.calls = calls;
+        this.timeout = timeout;
+        this.keys = new AutomaticKeys(loop::nanoTime, random);
+    }
+
+    /** Writes with an automatic key, or like {@link #single} if the cluster does not support these. */
+    <Q, R> CompletableFuture<R> keyed(MethodDescriptor<Q, R> method, Q request) {
+        return start(new Write<>(
+                method, request, () -> keys.next().map(WriteAttempts::keyed).orElseGet(WriteAttempts::single)));
+    }
+
+    /** Sends a request whose second execution changes nothing. */
+    public <Q, R> CompletableFuture<R> idempotent(MethodDescriptor<Q, R> method, Q request) {
+        return start(new Write<>(method, request, WriteAttempts::idempotent));
+    }
+
+    /** Sends a request that is repeated only if it was certainly not executed. */
+    public <Q, R> CompletableFuture<R> single(MethodDescriptor<Q, R> method, Q request) {
+        return start(new Write<>(method, request, WriteAttempts::single));
+    }
+
+    private <Q, R> CompletableFuture<R> start(Write<Q, R> write) {
+        loop.execute(write::begin);
+        return write.result;
+    }
+
+    /** Confined to the event loop, on which its calls complete. */
+    private final class Write<Q, R> {
+        private final MethodDescriptor<Q, R> method;
+        private final Q request;
+        private final Supplier<WriteAttempts> newAttempts;
+        private final long deadline = loop.nanoTime() + timeout.toNanos();
+        private final CompletableFuture<R> result = new CompletableFuture<>();
+
+        Write(MethodDescriptor<Q, R> method, Q request, Supplier<WriteAttempts> newAttempts) {
+            this.method = method;
+            this.request = request;
+            this.newAttempts = newAttempts;
+        }
+
+        void begin() {
+            long halfTime = loop.nanoTime() + (deadline - loop.nanoTime()) / 2;
+            // If no node answers, the write reports why.
+            Futures.whenDone(calls.selectAnsweringNode(keys.needsStatus(), halfTime), (status, failure) -> {
+                if (status != null) {
+                    keys.observe(status);
+                }
+                if (!result.isDone()) {
+                    send(newAttempts.get());
+                }
+            });
+        }
+
+        private void send(WriteAttempts attempts) {
+            CompletableFuture<R> call = calls.attemptWrite(method, request, attempts, deadline);
+            Futures.whenDone(call, (response, failure) -> {
+                if (response != null) {
+                    keys.observe(response);
+                    result.complete(response);
+                } else if (failure != null && !result.isDone()) {
+                    Throwable outcome = attempts.outcome(failure);
+                    if (attempts.hasKey() && Futures.hasReason(outcome, Reason.NOT_RETAINED)) {
+                        beginWithNewKey();
+                    } else {
+                        result.completeExceptionally(outcome);
+                    }
+                }
+            });
+            Futures.whenDone(result, (response, failure) -> call.cancel(false));
+        }
+
+        /** The key was too old, and no attempt with it can be executed. A status could come from a node that lags. */
+        private void beginWithNewKey() {
+            Futures.whenDone(
+                    calls.read(ClusterGrpc.getConfirmMethod(), ConfirmRequest.getDefaultInstance(), deadline),
+                    (newest, failure) -> {
+                        if (newest != null) {
+                            keys.observe(newest);
+                            begin();
+                        } else if (failure != null) {
+                            result.completeExceptionally(failure);
+                        }
+                    });
+        }
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.client.MusterException;
+import dev.muster.client.MusterException.Fate;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.reserved.AutomaticKey;
+import dev.muster.v1.Error;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The attempts of one direct write: whether the write may be repeated, and what the failures say about its fate.
+ * Confined to the event loop.
+ */
+final class WriteAttempts {
+    private static final Metadata.Key<String> KEY =
+            Metadata.Key.of("idempotency-key", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final @Nullable AutomaticKey key;
+    private final boolean repeatable;
+
+    /** The first failure after which the write may be executed; null if the fate is certain. */
+    private @Nullable String doubt;
+
+    private WriteAttempts(@Nullable AutomaticKey key, boolean repeatable) {
+        this.key = key;
+        this.repeatable = repeatable;
+    }
+
+    /** For a write that the registry executes at most once. */
+    static WriteAttempts keyed(AutomaticKey key) {
+        return new WriteAttempts(key, true);
+    }
+
+    /** For a write whose second execution changes nothing. */
+    static WriteAttempts idempotent() {
+        return new WriteAttempts(null, true);
+    }
+
+    /** For a write that must not arrive twice. */
+    static WriteAttempts single() {
+        return new WriteAttempts(null, false);
+    }
+
+    /** Whether another attempt may follow one that may have been executed. */
+    boolean isRepeatable() {
+        return repeatable;
+    }
+
+    boolean hasKey() {
+        return key != null;
+    }
+
+    /** Returns a channel that sends the key. */
+    Channel withKey(Channel channel) {
+        if (key == null) {
+            return channel;
+        }
+        Metadata headers = new Metadata();
+        headers.put(KEY, key.text());
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    /**
+     * Returns the time for the next attempt. A keyed write leaves a silent node after its {@code share}. Retries get
+     * more, because the cluster may only be slow.
+     */
+    Duration timeLimit(Duration share, Duration remaining) {
+        Duration limit = doubt == null ? share : share.multipliedBy(2);
+        return hasKey() && limit.compareTo(remaining) < 0 ? limit : remaining;
+    }
+
+    /** Records the failure of an attempt that may have been sent. */
+    void failed(String address, CallFailure failure) {
+        if (hasKey() && isStored(failure.error())) {
+            doubt = null;
+        } else if (repeatable && doubt == null && failure.writeFate() == Fate.UNKNOWN) {
+            doubt = failure.describe(address);
+        }
+    }
+
+    /** Whether only the log gives this rejection, which then holds for all attempts with the key. */
+    private static boolean isStored(Error error) {
+        return switch (error.getReason()) {
+            case REASON_NOT_FOUND,
+                    REASON_FENCED,
+                    REASON_CONFLICT,
+                    REASON_LEASE_UNKNOWN,
+                    REASON_EXHAUSTED,
+                    REASON_CLOSED -> true;
+            default -> !error.getQuota().isEmpty();
+        };
+    }
+
+    /** Returns the failure of the write. The refusal of the last attempt says nothing about an earlier one. */
+    Throwable outcome(Throwable last) {
+        if (doubt != null && last instanceof MusterException refusal && refusal.fate() == Fate.NOT_APPLIED) {
+            return new MusterException(
+                    MusterException.Reason.UNKNOWN_OUTCOME,
+                    Fate.UNKNOWN,
+                    doubt + "; retries could not learn the outcome (the last one: " + refusal.reason() + ")",
+                    0,
+                    refusal);
+        }
+        return last;
+    }
+}

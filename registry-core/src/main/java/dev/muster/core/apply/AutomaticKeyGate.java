@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.Limits;
+import dev.muster.core.RegistryState;
+import dev.muster.core.Rejection;
+import dev.muster.core.hash.Fingerprint;
+import dev.muster.core.session.AutomaticResult;
+import dev.muster.internal.v1.Command;
+import dev.muster.reserved.AutomaticKey;
+import dev.muster.v1.Reason;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides a write with an {@link AutomaticKey} at most once, however late an attempt arrives. An unknown key is
+ * refused unless its position proves that the key is new.
+ *
+ * <p>Rejections are stored, too. Otherwise a delayed first attempt could be executed after the client has reported the
+ * rejection of the retry. Stateless.
+ */
+final class AutomaticKeyGate {
+    private AutomaticKeyGate() {}
+
+    /** Returns null if the command has no automatic key, or the feature level knows none. */
+    static @Nullable AutomaticKey keyOf(Draft draft) {
+        return draft.base().featureLevel() < AutomaticKey.FEATURE_LEVEL
+                ? null
+                : AutomaticKey.parse(draft.command().getRequestKey());
+    }
+
+    /** Returns the stored result of the write, or runs the operation and stores its result. */
+    static CommandResult decideOnce(Draft draft, AutomaticKey key, Supplier<CommandResult> operation) {
+        Command command = draft.command();
+        long hash = Fingerprint.mix(
+                Fingerprint.of(command.getStamp().getIdentity()),
+                Fingerprint.of(command.getRequestKey()),
+                command.getDigest());
+        AutomaticResult.Id id = new AutomaticResult.Id(key.revision(), hash);
+        AutomaticResult known = draft.automaticResults.get(id);
+        if (known != null) {
+            return CommandResult.encoded(known.result().toByteArray());
+        }
+        requireNew(draft.base(), key);
+        CommandResult result = operation.get();
+        draft.automaticResults = draft.automaticResults
+                .with(new AutomaticResult(id, result.encoded()))
+                .limitedTo(Limits.MAX_AUTOMATIC_RESULTS, draft.quota.automaticResultBytes());
+        if (draft.automaticResults.completeFrom() > draft.base().revision()) {
+            // Writes that change nothing have used up the current revision, and new keys need a higher one.
+            draft.changeWithoutEvent();
+        }
+        return result;
+    }
+
+    private static void requireNew(RegistryState state, AutomaticKey key) {
+        long lowest = state.automaticResults().completeFrom();
+        if (key.epochId() != state.epochId()) {
+            throw notRetained("another epoch (expected: the current one)");
+        }
+        if (key.revision() < lowest || key.revision() > state.revision()) {
+            throw notRetained("revision " + key.revision() + " (expected: " + lowest + " to " + state.revision() + ")");
+        }
+    }
+
+    private static Rejection notRetained(String position) {
+        return Rejection.of(
+                Reason.REASON_NOT_RETAINED,
+                "the idempotency key names " + position
+                        + ", so the result of an earlier attempt may be forgotten; this attempt was not executed");
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.session;
+
+import com.google.protobuf.ByteString;
+import dev.muster.core.collect.HeapBytes;
+import dev.muster.core.hash.Fingerprint;
+
+/**
+ * The response or rejection of a write with an automatic key. Immutable.
+ *
+ * @param id identifies the write
+ * @param result an encoded {@link dev.muster.v1.Result}
+ */
+public record AutomaticResult(Id id, ByteString result) {
+    private static final int OBJECT_BYTES = 56;
+
+    /**
+     * What all attempts of a write have in common. Only writes with the same revision can collide.
+     *
+     * @param revision the revision in the key
+     * @param hash the fingerprint of caller, key and operation
+     */
+    public record Id(long revision, long hash) implements Comparable<Id> {
+        @Override
+        public int compareTo(Id other) {
+            return revision == other.revision ? Long.compare(hash, other.hash) : Long.compare(revision, other.revision);
+        }
+    }
+
+    int heapBytes() {
+        return OBJECT_BYTES + HeapBytes.MAP_ENTRY + HeapBytes.bytes(result.size());
+    }
+
+    long fingerprint() {
+        return Fingerprint.mix(id.revision(), id.hash(), Fingerprint.of(result.toByteArray()));
+    }
+}
