@@ -60,6 +60,7 @@ public final class Fleet {
 
     private long epochId;
     private boolean isReading;
+    private boolean forgetsAfterRound;
     private boolean hasTimer;
     private boolean wasUsed;
 
@@ -96,7 +97,7 @@ public final class Fleet {
             return answer.apply(new VisibleFleet(
                     round.state(), round.state().header(ageMillis), identity, round.inventory(), journal));
         });
-        var unused = result.whenComplete((value, failure) -> openRequests.release());
+        var unused = turn.whenComplete((round, failure) -> openRequests.release());
         loop.execute(() -> {
             waiting.add(turn);
             // Requests that are in the queue of the loop share the round.
@@ -125,6 +126,9 @@ public final class Fleet {
                 round.forEach(turn -> turn.completeExceptionally(failure));
             }
             isReading = false;
+            if (forgetsAfterRound) {
+                forget();
+            }
             loop.execute(this::beginRound);
         });
     }
@@ -224,6 +228,7 @@ public final class Fleet {
 
     /** A running round needs its data. It ends at its next step if that finds no room. */
     private void forget() {
+        forgetsAfterRound = isReading;
         if (!isReading) {
             clear();
         }

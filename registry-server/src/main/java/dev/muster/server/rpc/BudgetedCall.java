@@ -90,11 +90,11 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (size <= BudgetInterceptor.CALL_BYTES) {
             send(message);
             if (!isUnary && !isReady()) {
-                hold(budget.force(READY_BYTES, evict));
+                hold(force(READY_BYTES));
             }
             return;
         }
-        MemoryBudget.Share share = mayRefuse(size) ? budget.forAnswer(size, evict) : budget.force(size, evict);
+        MemoryBudget.Share share = mayRefuse(size) ? budget.forAnswer(size, evict) : force(size);
         if (share == null) {
             refuse(budget.refusal(size));
             return;
@@ -104,6 +104,12 @@ final class BudgetedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         } finally {
             hold(share);
         }
+    }
+
+    /** The circuit breaker spares backups: they are few, each holds one chunk, and the operator of a full node needs one. */
+    private MemoryBudget.Share force(int size) {
+        boolean isBackup = BackupsGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName());
+        return budget.force(size).and(budget.holders().add(isBackup ? 0 : size, evict));
     }
 
     private void send(R message) {

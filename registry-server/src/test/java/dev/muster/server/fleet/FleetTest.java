@@ -193,6 +193,15 @@ final class FleetTest extends FleetFixture {
     }
 
     @Test
+    void callersThatHaveGoneCountUntilTheirTurn() {
+        for (int i = 0; i < Fleet.MAX_OPEN_REQUESTS; i++) {
+            fleet.read("", 0, VisibleFleet::header).cancel(false);
+        }
+
+        assertThatThrownBy(this::summary).hasMessageContaining("already works on 256 requests");
+    }
+
+    @Test
     void openRequestsAreBounded() {
         List<CompletableFuture<Header>> open = Stream.generate(() -> fleet.read("", 0, VisibleFleet::header))
                 .limit(Fleet.MAX_OPEN_REQUESTS)

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import dev.muster.memory.MemoryBudget;
 import dev.muster.server.Hang;
+import dev.muster.server.memory.FullHeap;
+import dev.muster.v1.BackupsGrpc;
 import dev.muster.v1.Instance;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.LookupResponse;
 import dev.muster.v1.RegistryGrpc;
+import dev.muster.v1.SaveBackupRequest;
+import dev.muster.v1.SaveBackupResponse;
 import dev.muster.v1.WatchGrpc;
 import dev.muster.v1.WatchRequest;
 import dev.muster.v1.WatchResponse;
@@ -25,6 +30,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,6 +45,7 @@ final class BudgetInterceptorTest {
     private final AtomicLong nanos = new AtomicLong();
     private final MemoryBudget budget = new MemoryBudget(ANSWER_BYTES, nanos::get);
     private final List<ServerCall<?, ?>> disconnected = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Boolean> chunkSent = new CompletableFuture<>();
     private Server server;
     private ManagedChannel channel;
 
@@ -53,6 +60,15 @@ final class BudgetInterceptorTest {
                                 .addInstances(Instance.newBuilder().setZone("z".repeat(ANSWER_BYTES)))
                                 .build());
                         answer.onCompleted();
+                    }
+                })
+                .addService(new BackupsGrpc.BackupsImplBase() {
+                    @Override
+                    public void save(SaveBackupRequest request, StreamObserver<SaveBackupResponse> chunks) {
+                        chunks.onNext(SaveBackupResponse.newBuilder()
+                                .setChunk(ByteString.copyFrom(new byte[ANSWER_BYTES]))
+                                .build());
+                        chunkSent.complete(true);
                     }
                 })
                 .addService(new WatchGrpc.WatchImplBase() {})
@@ -90,6 +106,23 @@ final class BudgetInterceptorTest {
         await().until(() -> budget.used() == 0);
         assertThat(lookup().getInstancesCount()).isOne();
         await().until(() -> budget.used() == 0);
+    }
+
+    @Test
+    void theCircuitBreakerSparesABackupUntilItStalls() {
+        ClientCall<SaveBackupRequest, SaveBackupResponse> backup =
+                channel.newCall(BackupsGrpc.getSaveMethod(), CallOptions.DEFAULT);
+        backup.start(new ClientCall.Listener<>() {}, new Metadata());
+        backup.sendMessage(SaveBackupRequest.getDefaultInstance());
+        backup.halfClose();
+        await().until(chunkSent::isDone);
+
+        FullHeap.openBreaker(budget);
+        assertThat(disconnected).isEmpty();
+
+        nanos.addAndGet(MemoryBudget.STALL_TIMEOUT.toNanos());
+        assertThatThrownBy(this::lookup).hasMessageStartingWith("RESOURCE_EXHAUSTED");
+        assertThat(disconnected).hasSize(1);
     }
 
     @Test
