@@ -458,6 +458,8 @@ final class ServerConfigLoaderTest {
         EffectiveConfig effective = ServerConfigLoader.load(
                 List.of("--node=n1", "--data=/d", "--peers=n1=127.0.0.1:7440"),
                 Map.of(
+                        "MUSTER_HOME",
+                        "/opt/muster",
                         "MUSTER_HEAP",
                         "1g",
                         "MUSTER_UNIT",

@@ -30,6 +30,7 @@ final class EnvironmentReader {
             "MUSTER_DEBUG",
             "MUSTER_LOG_LEVEL",
             "MUSTER_RATIS_LOG_LEVEL",
+            "MUSTER_HOME",
             "MUSTER_HEAP",
             "MUSTER_JAVA_OPTS",
             "MUSTER_KEEPER_DATA",
