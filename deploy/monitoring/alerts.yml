@@ -67,8 +67,28 @@ groups:
         labels: {severity: warning}
         annotations:
           manual: docs/operating/troubleshooting.md#grey-nodes
-          summary: "{{ $labels.instance }} ({{ $labels.job }}) runs, but its disk or its client port does not respond."
-          description: "'muster status' names the cause. Clients use the other nodes. Check the disk and the load of the host."
+          summary: "{{ $labels.instance }} ({{ $labels.job }}) runs, but its disk, its client port or its links do not work."
+          description: "'muster status' names the cause. Clients use the other nodes. Check the disk, the load and the network of the host."
+
+      - alert: MusterCommitsStalled
+        expr: muster_raft_commit_wait_seconds > 5
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          manual: docs/operating/network.md#find-the-fault
+          summary: "The leader {{ $labels.instance }} ({{ $labels.job }}) commits nothing, so writes wait."
+          description: "'muster status' names the likely cause. Start missing nodes, and check the disks and the links of the followers."
+
+      - alert: MusterLinkFault
+        expr: muster_link_fault == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/operating/network.md#find-the-fault
+          summary: "The link from {{ $labels.instance }} ({{ $labels.job }}) to node {{ $labels.peer }} drops some traffic: {{ $labels.traffic }}."
+          description: >-
+            The likely cause is a firewall for client_port and raft_port, and a wrong MTU for large_packets and log_entries.
+            'muster status' names the addresses.
 
       # The node with the other state ends within seconds.
       - alert: MusterStatesDiffer

@@ -84,6 +84,8 @@ tests:
       - {series: 'muster_checks{job="m", instance="a", state="rejected"}', values: '0x1000 1x799'}
       - {series: 'muster_checks{job="m", instance="a", state="failing"}', values: '0x1000 1x799'}
       - {series: 'muster_checks{job="m", instance="a", state="disputed"}', values: '0x1000 1x799'}
+      - {series: 'muster_raft_commit_wait_seconds{job="m", instance="a"}', values: '0x1000 6x799'}
+      - {series: 'muster_link_fault{job="m", instance="a", peer="n2", traffic="large_packets"}', values: '0x1000 1x799'}
       - {series: 'muster_site_state{job="m", instance="a", site="e", state="unreachable"}', values: '0x1000 1x799'}
       - {series: 'muster_site_state{job="m", instance="a", site="w", state="unattended"}', values: '0x1000 1x799'}
       - {series: 'muster_site_failovers{job="m", instance="a", rule="below"}', values: '0x1000 1x799'}
@@ -96,6 +98,8 @@ tests:
           - {labels: '{alertname="MusterManyLeaderChanges"}', value: 1}
           - {labels: '{alertname="MusterSlowFsync"}', value: 1}
           - {labels: '{alertname="MusterNodeDegraded"}', value: 1}
+          - {labels: '{alertname="MusterCommitsStalled"}', value: 1}
+          - {labels: '{alertname="MusterLinkFault"}', value: 1}
           - {labels: '{alertname="MusterStatesDiffer"}', value: 1}
           - {labels: '{alertname="MusterDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="MusterQuotaAlmostFull"}', value: 1}

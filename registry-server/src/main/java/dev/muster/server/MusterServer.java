@@ -204,7 +204,8 @@ public final class MusterServer implements AutoCloseable {
         bridges.follow(started);
         awaitEpoch(identity.clusterId(), started);
         health.setMember(identity.phase() == Identity.Phase.MEMBER);
-        services = RegistryServices.start(started, rpc.services(), calls, eventHistoryOptions());
+        RegistryServices running = RegistryServices.start(started, rpc.services(), calls, eventHistoryOptions());
+        services = running;
         catchUp.follow(started, () -> health.notReady(started).isEmpty(), loop);
         founding.join(started::isVoter);
         health.setMember(true);
@@ -220,6 +221,7 @@ public final class MusterServer implements AutoCloseable {
                         reports,
                         fatal,
                         memory,
+                        running::clientPortProblem,
                         () -> warnings(standby)),
                 space,
                 founding.self().clientAddress(),
@@ -229,7 +231,7 @@ public final class MusterServer implements AutoCloseable {
         reports.add("started version " + Version.CURRENT + " with storage id " + identity.storageId() + " after "
                 + (folder.cleanlyClosed() ? "an orderly stop" : "a first start or a crash"));
         started.repairs().forEach(reports::add);
-        started.reportDamageTo(reports::add);
+        started.reportFaultsTo(reports::add);
     }
 
     /** Only the leader warns, so that the status of a cluster has each warning once. */

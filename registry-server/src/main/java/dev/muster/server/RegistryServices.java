@@ -17,6 +17,7 @@ import dev.muster.server.metrics.ServiceMetrics;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
 import dev.muster.server.peer.PeerCalls;
+import dev.muster.server.peer.UnreachableLeader;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.rpc.RpcServices;
@@ -27,6 +28,7 @@ import dev.muster.server.rpc.service.Reads;
 import dev.muster.server.task.EventLoop;
 import dev.muster.server.task.Platform;
 import dev.muster.server.watch.WatchHub;
+import java.util.Optional;
 
 /**
  * The components that work on the replica of a node: lease expiry, locks, watches, event history, backups and membership changes.
@@ -38,6 +40,7 @@ public final class RegistryServices implements AutoCloseable {
     private final EventLoop eventLoop;
     private final EventLoop fleetLoop;
     private final LeaderLink leaderLink;
+    private final UnreachableLeader unreachable;
     private final EventHistory events;
 
     private RegistryServices(Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options options) {
@@ -47,11 +50,18 @@ public final class RegistryServices implements AutoCloseable {
         this.eventLoop = platform.newLoop("events");
         this.fleetLoop = platform.newLoop("fleet");
         LeaderLocator leader = LeaderLocator.start(replica, platform);
-        this.leaderLink = new LeaderLink(leader, rpc.connector());
+        this.leaderLink = new LeaderLink(replica, leader, rpc.connector(), platform);
         replica.addListener(leaderLink);
+        calls.checkConnections(platform);
+        this.unreachable = new UnreachableLeader(replica, rpc.connector(), platform, options.reports());
+        replica.addListener(unreachable);
         Freshness freshness = new Freshness(replica, leaderLink, platform::nanos);
         ServiceMetrics metrics = rpc.metrics().services();
-        LeaseReaper reaper = LeaseReaper.start(replica, leaseLoop, metrics::onLeasesExpired);
+        LeaseReaper reaper = LeaseReaper.start(
+                replica,
+                leaseLoop,
+                metrics::onLeasesExpired,
+                () -> clientPortProblem().isPresent());
         KeepAlives keepAlives = KeepAlives.start(replica, reaper, leaseLoop);
         Sweeper.start(replica, leaseLoop, platform::epochMillis);
         MissedChecks.start(replica, leaseLoop);
@@ -87,6 +97,11 @@ public final class RegistryServices implements AutoCloseable {
     public static RegistryServices start(
             Replica replica, RpcServices rpc, PeerCalls calls, EventHistory.Options events) {
         return new RegistryServices(replica, rpc, calls, events);
+    }
+
+    /** Names the links and the likely cause while this node leads, and no majority reaches its client port. */
+    Optional<String> clientPortProblem() {
+        return unreachable.problem();
     }
 
     /** Stops the components. The client port must not accept calls any more. */

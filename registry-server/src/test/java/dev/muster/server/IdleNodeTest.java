@@ -21,7 +21,7 @@ final class IdleNodeTest {
 
     @Test
     void timersOfLeasesStopOnAFollowerAndRunAgainWhenItLeads() {
-        LeaseReaper reaper = LeaseReaper.start(replica, loop, expired -> {});
+        LeaseReaper reaper = LeaseReaper.start(replica, loop, expired -> {}, () -> false);
         MissedChecks.start(replica, loop);
         long lease = Replicas.granted(replica, TTL);
         var renewal = KeepAlives.start(replica, reaper, loop).renew(List.of(lease));

@@ -12,6 +12,7 @@ import dev.muster.server.memory.MemoryMonitor;
 import dev.muster.server.memory.MemoryWarnings;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
+import dev.muster.server.raft.CommitStall;
 import dev.muster.server.raft.Fatal;
 import dev.muster.server.raft.RaftReplica;
 import dev.muster.server.replica.Peer;
@@ -54,6 +55,7 @@ public final class HealthMonitor implements AutoCloseable {
     /**
      * The components that this monitor checks and updates.
      *
+     * @param clientPortProblem why no majority reaches the client port of this node, while it leads
      * @param warnings what an operator should know of the configuration of the node
      */
     public record Dependencies(
@@ -66,6 +68,7 @@ public final class HealthMonitor implements AutoCloseable {
             NodeReports reports,
             Fatal fatal,
             MemoryMonitor memory,
+            Supplier<Optional<String>> clientPortProblem,
             Supplier<List<String>> warnings) {}
 
     private final Dependencies node;
@@ -79,7 +82,12 @@ public final class HealthMonitor implements AutoCloseable {
         this.node = node;
         this.loop = new ThreadEventLoop("watch-self", failures);
         this.diskLoop = new ThreadEventLoop("watch-disk", failures);
-        this.peers = new PeerMonitor(node.replica, node.calls::status, node.replica::newestPing, node.reports::add);
+        this.peers = new PeerMonitor(
+                node.replica,
+                node.calls::status,
+                node.replica::newestPing,
+                node.replica::sendLargePing,
+                node.reports::add);
     }
 
     /**
@@ -129,7 +137,7 @@ public final class HealthMonitor implements AutoCloseable {
             selfProbe.run();
             peers.run();
             checkMemory.run();
-            node.health.setFindings(findings());
+            publishFindings();
             slowDisk.check(isLeader(), peers.diskMillis());
         });
     }
@@ -146,14 +154,23 @@ public final class HealthMonitor implements AutoCloseable {
                 .build();
     }
 
-    private Findings findings() {
-        List<String> memory =
+    private void publishFindings() {
+        CommitStall commits = node.replica.commitStall();
+        LeaderFindings leader = new LeaderFindings(node.replica.node(), commits, node.clientPortProblem.get());
+        List<String> urgent =
                 new ArrayList<>(MemoryWarnings.of(node.replica.state(), node.health.memory(), isLeader()));
-        node.memory.warning().ifPresent(memory::add);
-        List<String> all = Stream.of(node.warnings.get(), peers.warnings(), memory)
+        node.memory.warning().ifPresent(urgent::add);
+        urgent.addAll(leader.warnings());
+        urgent.addAll(peers.urgentWarnings());
+        List<String> all = Stream.of(node.warnings.get(), peers.warnings(), urgent)
                 .flatMap(List::stream)
                 .toList();
-        return new Findings(peers.unreachable(), all, memory);
+        node.health.setFindings(new Findings(peers.unreachable(), all, urgent));
+        node.health.setStalled(commits.problem());
+        node.metrics
+                .raft()
+                .onLinksChecked(
+                        Stream.concat(peers.linkFaults(), leader.linkFaults()).toList(), commits.waited());
     }
 
     private void propose(SetQuota quota) {

@@ -14,6 +14,7 @@ public final class NodeHealth {
     private final AtomicBoolean hasServed = new AtomicBoolean();
     private volatile boolean member = true;
     private volatile String degraded = "";
+    private volatile String stalled = "";
     private volatile int diskMillis;
     private volatile Findings findings = Findings.NONE;
     private volatile Memory memory = Memory.UNKNOWN;
@@ -41,7 +42,15 @@ public final class NodeHealth {
 
     /** Why clients should use another node although this one serves; empty if they need not. */
     public String degradedBecause() {
-        return degraded;
+        return degraded.isEmpty() ? stalled : degraded;
+    }
+
+    /** Sets why this node cannot commit as the leader, which degrades it, too. */
+    void setStalled(Optional<String> reason) {
+        if (!stalled.equals(reason.orElse(""))) {
+            stalled = reason.orElse("");
+            listeners.forEach(Runnable::run);
+        }
     }
 
     public void setDegraded(Optional<String> reason) {

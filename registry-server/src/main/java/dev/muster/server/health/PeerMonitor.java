@@ -2,11 +2,13 @@
 package dev.muster.server.health;
 
 import dev.muster.server.health.MemberProbe.Probe;
+import dev.muster.server.metrics.LinkFault;
 import dev.muster.server.raft.PingReply;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.v1.StatusResponse;
 import dev.muster.v1.UnreachablePort;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks the other members and the links to them: client port, Raft port, packet loss and log replication. Only the
+ * Checks the other members and the links to them: client port, Raft port, MTU, packet loss and log replication. Only the
  * leader reports failures that every node detects. Confined to one thread.
  *
  * <p>A member can pass all its own checks while packets to it are lost, or while it applies no entries. Metrics would
@@ -30,6 +32,9 @@ final class PeerMonitor {
     /** The same for an idle member of a release before 0.5.0. */
     static final int OLDER_STATUS_INTERVAL = 5;
 
+    /** The runs between two large pings on a healthy link. */
+    private static final int LARGE_PING_INTERVAL = 10;
+
     /** The newest observations of one member. */
     private static final class Observations {
         private final RoundTrips roundTrips = new RoundTrips();
@@ -37,6 +42,7 @@ final class PeerMonitor {
         private volatile StatusResponse status = StatusResponse.getDefaultInstance();
         private volatile boolean pingsCarryHealth;
         private volatile boolean hasFailedCall;
+        private volatile boolean answersPings = true;
     }
 
     private final Replica replica;
@@ -46,6 +52,7 @@ final class PeerMonitor {
 
     private final MemberProbe clientPorts;
     private final MemberProbe raftPorts;
+    private final MemberProbe largePackets;
     private final MemberProbe packetLoss;
     private final MemberProbe logReplication;
 
@@ -54,12 +61,14 @@ final class PeerMonitor {
      *
      * @param statusAt requests the status at the address of a client port
      * @param raftPings returns the newest ping of a member's Raft port
+     * @param largePings sends a ping to that port that needs packets of the full size
      * @param report writes a text to the log of this node and to the event log of the cluster
      */
     PeerMonitor(
             Replica replica,
             Function<String, CompletableFuture<StatusResponse>> statusAt,
             Function<Peer, CompletableFuture<PingReply>> raftPings,
+            Function<Peer, CompletableFuture<?>> largePings,
             Consumer<String> report) {
         this.replica = replica;
         this.statusAt = statusAt;
@@ -80,6 +89,16 @@ final class PeerMonitor {
                         this::ping,
                         peer -> self + " has not reached " + raftPort(peer),
                         peer -> self + " reaches " + raftPort(peer) + " again"),
+                () -> true,
+                report);
+        this.largePackets = new MemberProbe(
+                "LINK_MTU",
+                new Probe(
+                        largePings,
+                        peer -> "the MTU is probably wrong: small packets of " + self + " reach " + raftPort(peer)
+                                + ", but large packets have not",
+                        peer -> "large packets of " + self + " reach " + raftPort(peer) + " again",
+                        peer -> LARGE_PING_INTERVAL),
                 () -> true,
                 report);
         this.packetLoss = new MemberProbe(
@@ -109,16 +128,46 @@ final class PeerMonitor {
         members.keySet().retainAll(others);
         clientPorts.run(others);
         raftPorts.run(clientPorts.passing());
+        clientPorts.failing().forEach(this::observeRaftPort);
+        largePackets.run(raftPorts.passing());
         packetLoss.run(raftPorts.passing());
         logReplication.run(raftPorts.passing());
     }
 
     /** The ports of other members that do not answer this node. */
     List<UnreachablePort> unreachable() {
+        List<Peer> raft = new ArrayList<>(raftPorts.failing());
+        raft.addAll(largePackets.failing());
+        clientPorts.failing().stream()
+                .filter(peer -> !observations(peer).answersPings)
+                .forEach(raft::add);
         return Stream.concat(
                         clientPorts.failing().stream().map(peer -> port(peer, peer.clientAddress(), false)),
-                        raftPorts.failing().stream().map(peer -> port(peer, peer.raftAddress(), true)))
+                        raft.stream().map(peer -> port(peer, peer.raftAddress(), true)))
                 .toList();
+    }
+
+    /** The links that carry only some traffic. A member that answers at neither port has probably stopped. */
+    Stream<LinkFault> linkFaults() {
+        return Stream.of(
+                        clientPorts.failing().stream()
+                                .filter(peer -> observations(peer).answersPings)
+                                .map(peer -> new LinkFault(peer.node(), LinkFault.Traffic.CLIENT_PORT)),
+                        raftPorts.failing().stream()
+                                .map(peer -> new LinkFault(peer.node(), LinkFault.Traffic.RAFT_PORT)),
+                        largePackets.failing().stream()
+                                .map(peer -> new LinkFault(peer.node(), LinkFault.Traffic.LARGE_PACKETS)))
+                .flatMap(faults -> faults);
+    }
+
+    /** The problems that stop large writes, one sentence each. */
+    List<String> urgentWarnings() {
+        return largePackets.problems();
+    }
+
+    private void observeRaftPort(Peer peer) {
+        Observations seen = observations(peer);
+        var unused = raftPings.apply(peer).whenComplete((reply, failure) -> seen.answersPings = failure == null);
     }
 
     /** The problems of members that answer, one sentence each. */
@@ -179,11 +228,14 @@ final class PeerMonitor {
 
     private CompletableFuture<?> ping(Peer peer) {
         Observations seen = observations(peer);
-        return raftPings.apply(peer).thenAccept(reply -> {
-            seen.roundTrips.add(reply.roundTrip());
-            seen.pingsCarryHealth = reply.health().isPresent();
-            reply.health().ifPresent(health -> seen.status = health);
-        });
+        return raftPings
+                .apply(peer)
+                .whenComplete((reply, failure) -> seen.answersPings = failure == null)
+                .thenAccept(reply -> {
+                    seen.roundTrips.add(reply.roundTrip());
+                    seen.pingsCarryHealth = reply.health().isPresent();
+                    reply.health().ifPresent(health -> seen.status = health);
+                });
     }
 
     private CompletableFuture<?> checkRoundTrips(Peer peer) {

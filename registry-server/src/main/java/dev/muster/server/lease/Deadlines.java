@@ -118,6 +118,10 @@ final class Deadlines {
         queue.clear();
     }
 
+    void renewAll(long now) {
+        entries.values().forEach(entry -> entry.renew(now));
+    }
+
     /** Extends the deadline of every lease by this time. */
     void extend(long nanos) {
         queue.clear();

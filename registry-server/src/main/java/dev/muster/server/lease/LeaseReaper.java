@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the process was suspended, it received no keep-alives in that time. The reaper extends every lease by that
  *       time.
  *   <li>No lease expires while a fleet of clients is reconnecting; {@link ReconnectStorm} limits that time.
+ *   <li>No lease expires while the client port is unreachable; {@link ExpiryPause} limits that time.
  * </ul>
  */
 public final class LeaseReaper implements ReplicaListener {
@@ -68,6 +70,7 @@ public final class LeaseReaper implements ReplicaListener {
     private final EventLoop loop;
     private final OnDemandTimer ticks;
     private final LongConsumer expired;
+    private final BooleanSupplier isUnreachable;
     private final Queue<LeaseRenewals> renewals = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean updateQueued = new AtomicBoolean();
 
@@ -82,18 +85,27 @@ public final class LeaseReaper implements ReplicaListener {
 
     private long lastTick;
     private long lastMemberCheck;
+    private ExpiryPause pause;
     private ReconnectStorm storm = new ReconnectStorm(List.of(), 0);
 
-    private LeaseReaper(Replica replica, EventLoop loop, LongConsumer expired) {
+    private LeaseReaper(Replica replica, EventLoop loop, LongConsumer expired, BooleanSupplier isUnreachable) {
         this.replica = replica;
         this.loop = loop;
         this.ticks = new OnDemandTimer(loop, TICK, this::tick, this::keepsTicking);
         this.expired = expired;
+        this.isUnreachable = isUnreachable;
+        this.pause = new ExpiryPause(isUnreachable);
     }
 
-    /** Starts a reaper. It runs until the event loop is closed. {@code expired} receives the numbers of expired leases. */
-    public static LeaseReaper start(Replica replica, EventLoop loop, LongConsumer expired) {
-        LeaseReaper reaper = new LeaseReaper(replica, loop, expired);
+    /**
+     * Starts a reaper. It runs until the event loop is closed.
+     *
+     * @param expired receives the numbers of expired leases
+     * @param isUnreachable whether renewals cannot reach the client port of this node
+     */
+    public static LeaseReaper start(
+            Replica replica, EventLoop loop, LongConsumer expired, BooleanSupplier isUnreachable) {
+        LeaseReaper reaper = new LeaseReaper(replica, loop, expired, isUnreachable);
         replica.addListener(reaper);
         loop.execute(() -> reaper.followLeadership(replica.leadership()));
         return reaper;
@@ -199,6 +211,7 @@ public final class LeaseReaper implements ReplicaListener {
             lastMemberCheck = lastTick;
             scan(replica.state());
             storm = new ReconnectStorm(replica.state().sessions().all(), lastTick);
+            pause = new ExpiryPause(isUnreachable);
         }
         outcomeListeners.forEach(Runnable::run);
     }
@@ -216,7 +229,8 @@ public final class LeaseReaper implements ReplicaListener {
         }
         update(replica.state());
         checkMembers(now);
-        if (stillLeads() && !storm.delaysExpiries(now)) {
+        boolean isPaused = pause.delaysExpiries(deadlines, now);
+        if (stillLeads() && !storm.delaysExpiries(now) && !isPaused) {
             expire(false, now);
             expire(true, now);
         }

@@ -2,7 +2,11 @@
 package dev.muster.server.metrics;
 
 import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -15,6 +19,8 @@ public final class RaftMetrics {
     private final Counter snapshots;
     private final Counter snapshotFailures;
     private volatile Supplier<Map<String, Long>> followerLag = Map::of;
+    private final Gauge commitWait;
+    private volatile List<LinkFault> linkFaults = List.of();
     private long leaderTerm;
 
     RaftMetrics(MetricFactory factory) {
@@ -35,6 +41,30 @@ public final class RaftMetrics {
                 "Log entries that another member has not confirmed to this leader. 0 on other nodes.",
                 series -> followerLag.get().forEach((peer, entries) -> series.call(entries, peer)),
                 "peer");
+        this.commitWait = factory.gauge(
+                "muster_raft_commit_wait_seconds",
+                "For how long log entries have waited on this leader without any commit. 0 on other nodes.");
+        factory.gauge(
+                "muster_link_fault",
+                "Whether this traffic does not reach another member, while other traffic does.",
+                this::collectLinks,
+                "peer",
+                "traffic");
+    }
+
+    private void collectLinks(GaugeWithCallback.Callback series) {
+        List<LinkFault> faults = linkFaults;
+        for (String peer : followerLag.get().keySet()) {
+            for (LinkFault.Traffic traffic : LinkFault.Traffic.values()) {
+                series.call(faults.contains(new LinkFault(peer, traffic)) ? 1 : 0, peer, traffic.label());
+            }
+        }
+    }
+
+    /** Takes the results of the periodic health checks. */
+    public void onLinksChecked(List<LinkFault> faults, Duration commitsWaited) {
+        linkFaults = List.copyOf(faults);
+        commitWait.set(MetricFactory.seconds(commitsWaited.toNanos()));
     }
 
     /** Shows these numbers of missing log entries from now on, by the name of the member. */

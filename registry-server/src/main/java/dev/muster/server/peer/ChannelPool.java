@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.peer;
 
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,8 +36,8 @@ public final class ChannelPool implements AutoCloseable {
             this.pooled = pooled;
         }
 
-        public ManagedChannel channel() {
-            return pooled.channel;
+        public Channel channel() {
+            return ClientInterceptors.intercept(pooled.channel, pooled.traffic);
         }
 
         /** Returns the lease to the pool. Further calls have no effect. */
@@ -47,10 +49,11 @@ public final class ChannelPool implements AutoCloseable {
         }
     }
 
-    private record PooledChannel(ManagedChannel channel, AtomicInteger calls) {}
+    record PooledChannel(ManagedChannel channel, AtomicInteger calls, ChannelTraffic traffic) {}
 
     private final Supplier<ManagedChannel> connect;
     private final List<PooledChannel> channels = new CopyOnWriteArrayList<>();
+    private volatile Runnable onSent = () -> {};
 
     public ChannelPool(Supplier<ManagedChannel> connect) {
         this.connect = connect;
@@ -63,9 +66,35 @@ public final class ChannelPool implements AutoCloseable {
                 return new Lease(pooled);
             }
         }
-        PooledChannel added = new PooledChannel(connect.get(), new AtomicInteger(1));
+        PooledChannel added =
+                new PooledChannel(connect.get(), new AtomicInteger(1), new ChannelTraffic(() -> onSent.run()));
         channels.add(added);
         return new Lease(added);
+    }
+
+    /** Runs the action, which must not block, for each request from now on. */
+    void onSent(Runnable action) {
+        onSent = action;
+    }
+
+    List<PooledChannel> channels() {
+        return List.copyOf(channels);
+    }
+
+    /** Cancels the calls of one connection and closes it. */
+    void discard(PooledChannel pooled) {
+        channels.remove(pooled);
+        pooled.channel.shutdownNow();
+    }
+
+    void discardIfUnused(PooledChannel pooled) {
+        if (removeIfUnused(pooled)) {
+            pooled.channel.shutdownNow();
+        }
+    }
+
+    private synchronized boolean removeIfUnused(PooledChannel pooled) {
+        return pooled.calls.get() == 0 && channels.remove(pooled);
     }
 
     /** Connects without waiting for the backoff after earlier failures. */
@@ -87,9 +116,10 @@ public final class ChannelPool implements AutoCloseable {
     /** Cancels all calls. Waits up to {@value #CLOSE_MILLIS} ms for each connection to close. */
     @Override
     public void close() {
-        channels.forEach(pooled -> pooled.channel.shutdownNow());
+        List<PooledChannel> open = removeAll();
+        open.forEach(pooled -> pooled.channel.shutdownNow());
         try {
-            for (PooledChannel pooled : channels) {
+            for (PooledChannel pooled : open) {
                 pooled.channel.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException stopNow) {

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.peer;
 
+import dev.muster.internal.v1.PortComplaint;
 import dev.muster.server.replica.Freshness;
 import dev.muster.server.replica.Leadership;
+import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.ReplicaListener;
 import dev.muster.server.replica.Statuses;
+import dev.muster.server.task.Platform;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.ConfirmRequest;
 import dev.muster.v1.ConfirmResponse;
@@ -28,15 +31,19 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
 
     private final LeaderLocator leader;
     private final NodeConnector connector;
+    private final Platform platform;
+    private final LeaderPortProbe port;
     private final Map<String, ChannelPool> forwarding = new ConcurrentHashMap<>();
     /** Apart from the others, because a barrier may go on waiting for a leader when forwarded calls are given up. */
     private final Map<String, ChannelPool> barriers = new ConcurrentHashMap<>();
     /** The address to which each running request for a barrier was sent. */
     private final Map<Context.CancellableContext, String> confirming = new ConcurrentHashMap<>();
 
-    public LeaderLink(LeaderLocator leader, NodeConnector connector) {
+    public LeaderLink(Replica replica, LeaderLocator leader, NodeConnector connector, Platform platform) {
         this.leader = leader;
         this.connector = connector;
+        this.platform = platform;
+        this.port = new LeaderPortProbe(replica, connector, platform);
     }
 
     /** Reserves a channel for one call to the node at host:port. The caller closes the lease when the call has ended. */
@@ -45,8 +52,18 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
     }
 
     private ChannelPool.Lease take(Map<String, ChannelPool> pools, String address) {
-        return pools.computeIfAbsent(address, to -> new ChannelPool(() -> connector.connect(to)))
-                .take();
+        return pools.computeIfAbsent(address, this::newPool).take();
+    }
+
+    private ChannelPool newPool(String address) {
+        ChannelPool pool = new ChannelPool(() -> connector.connect(address));
+        ConnectionCheck.start(pool, address, connector, platform, () -> port.onUnreachable(address));
+        return pool;
+    }
+
+    @Override
+    public void onPortComplaint(PortComplaint complaint) {
+        port.doubt(complaint.getTerm());
     }
 
     /**

@@ -18,21 +18,21 @@ import dev.muster.server.founding.PeerDiscovery;
 import dev.muster.server.history.EventPeers;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.Statuses;
+import dev.muster.server.task.Platform;
 import dev.muster.server.tls.NodeTls;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.StatusRequest;
 import dev.muster.v1.StatusResponse;
-import io.grpc.ManagedChannel;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -47,7 +47,8 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     private final NodeConnector connector;
-    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<String, ChannelPool> pools = new LinkedHashMap<>();
+    private BiConsumer<String, ChannelPool> check = (address, pool) -> {};
 
     /** {@code tls} protects the connections. */
     public PeerCalls(NodeTls tls) {
@@ -57,6 +58,12 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
     /** Makes the calls on channels of the connector. */
     public PeerCalls(NodeConnector connector) {
         this.connector = connector;
+    }
+
+    /** Replaces the connections that deliver nothing from now on. The platform exists only after the first calls. */
+    public synchronized void checkConnections(Platform platform) {
+        check = (address, pool) -> ConnectionCheck.start(pool, address, connector, platform, () -> {});
+        pools.forEach(check);
     }
 
     @Override
@@ -70,45 +77,55 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
     }
 
     private CompletableFuture<IdentifyResponse> identify(String address, IdentifyRequest request, Duration timeout) {
-        return call(answer -> PeersGrpc.newStub(channel(address))
-                .withDeadline(connector.deadlineAfter(timeout))
-                .identify(request, answer));
+        return call(
+                address,
+                (channel, answer) -> PeersGrpc.newStub(channel)
+                        .withDeadline(connector.deadlineAfter(timeout))
+                        .identify(request, answer));
     }
 
     @Override
     public CompletableFuture<Void> join(String address, JoinRequest request) {
-        return PeerCalls.<JoinResponse>call(answer -> PeersGrpc.newStub(channel(address))
-                        .withDeadline(connector.deadlineAfter(JOIN_TIMEOUT))
-                        .join(request, answer))
+        return this.<JoinResponse>call(
+                        address,
+                        (channel, answer) -> PeersGrpc.newStub(channel)
+                                .withDeadline(connector.deadlineAfter(JOIN_TIMEOUT))
+                                .join(request, answer))
                 .thenApply(joined -> null);
     }
 
     /** Asks the leader at host:port to append a report to the event log. */
     public CompletableFuture<Void> report(String address, ReportRequest request) {
-        return PeerCalls.<ReportResponse>call(answer -> PeersGrpc.newStub(channel(address))
-                        .withDeadline(connector.deadlineAfter(REPORT_TIMEOUT))
-                        .report(request, answer))
+        return this.<ReportResponse>call(
+                        address,
+                        (channel, answer) -> PeersGrpc.newStub(channel)
+                                .withDeadline(connector.deadlineAfter(REPORT_TIMEOUT))
+                                .report(request, answer))
                 .thenApply(reported -> null);
     }
 
     /** Tells the leader at host:port which locks are watched here. */
     public CompletableFuture<ReportWatchedLocksResponse> reportWatchedLocks(
             String address, ReportWatchedLocksRequest request) {
-        return call(answer -> PeersGrpc.newStub(channel(address))
-                .withDeadline(connector.deadlineAfter(REPORT_TIMEOUT))
-                .reportWatchedLocks(request, answer));
+        return call(
+                address,
+                (channel, answer) -> PeersGrpc.newStub(channel)
+                        .withDeadline(connector.deadlineAfter(REPORT_TIMEOUT))
+                        .reportWatchedLocks(request, answer));
     }
 
     @Override
     public CompletableFuture<FetchEventsResponse> fetchEvents(String address, FetchEventsRequest request) {
-        return call(answer -> PeersGrpc.newStub(channel(address))
-                .withDeadline(connector.deadlineAfter(FETCH_TIMEOUT))
-                .fetchEvents(request, answer));
+        return call(
+                address,
+                (channel, answer) -> PeersGrpc.newStub(channel)
+                        .withDeadline(connector.deadlineAfter(FETCH_TIMEOUT))
+                        .fetchEvents(request, answer));
     }
 
     /** Requests the status of the node at host:port, which may be this node. */
     public CompletableFuture<StatusResponse> status(String address) {
-        return call(statusCall(address));
+        return call(address, statusCall());
     }
 
     /**
@@ -116,48 +133,54 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
      * TLS handshake or an unknown name, is a failure.
      */
     public CompletableFuture<Optional<StatusResponse>> statusUnlessSilent(String address) {
-        return call(statusCall(address), failure -> failure).handle((status, failure) -> {
-            if (failure != null && !isSilence(Status.fromThrowable(failure))) {
+        return call(address, statusCall(), failure -> failure).handle((status, failure) -> {
+            if (failure != null && !PortProbes.isSilence(Status.fromThrowable(failure))) {
                 throw new ReplicaException(Statuses.error(failure));
             }
             return Optional.ofNullable(status);
         });
     }
 
-    /** "No route to host" is how a network reports its own timeout for a machine that is off. */
-    private static boolean isSilence(Status status) {
-        return status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                || status.getCause() instanceof ConnectException
-                || status.getCause() instanceof NoRouteToHostException;
-    }
-
-    private Consumer<StreamObserver<StatusResponse>> statusCall(String address) {
-        return answer -> ClusterGrpc.newStub(channel(address))
+    private BiConsumer<Channel, StreamObserver<StatusResponse>> statusCall() {
+        return (channel, answer) -> ClusterGrpc.newStub(channel)
                 .withDeadline(connector.deadlineAfter(STATUS_TIMEOUT))
                 .status(StatusRequest.getDefaultInstance(), answer);
     }
 
     /** Requests the newest state hashes of the node at host:port. */
     public CompletableFuture<FetchDigestsResponse> fetchDigests(String address) {
-        return call(answer -> PeersGrpc.newStub(channel(address))
-                .withDeadline(connector.deadlineAfter(FETCH_TIMEOUT))
-                .fetchDigests(FetchDigestsRequest.getDefaultInstance(), answer));
+        return call(
+                address,
+                (channel, answer) -> PeersGrpc.newStub(channel)
+                        .withDeadline(connector.deadlineAfter(FETCH_TIMEOUT))
+                        .fetchDigests(FetchDigestsRequest.getDefaultInstance(), answer));
     }
 
-    private ManagedChannel channel(String address) {
-        ManagedChannel channel = channels.computeIfAbsent(address, connector::connect);
-        // The node may be up again: do not wait for the backoff after earlier failures.
-        channel.resetConnectBackoff();
-        return channel;
+    private synchronized ChannelPool pool(String address) {
+        return pools.computeIfAbsent(address, added -> {
+            ChannelPool pool = new ChannelPool(() -> connector.connect(address));
+            check.accept(address, pool);
+            return pool;
+        });
     }
 
-    private static <T> CompletableFuture<T> call(Consumer<StreamObserver<T>> start) {
-        return call(start, failure -> new ReplicaException(Statuses.error(failure)));
+    private synchronized List<ChannelPool> allPools() {
+        return List.copyOf(pools.values());
     }
 
-    private static <T> CompletableFuture<T> call(Consumer<StreamObserver<T>> start, UnaryOperator<Throwable> mapping) {
+    private <T> CompletableFuture<T> call(String address, BiConsumer<Channel, StreamObserver<T>> start) {
+        return call(address, start, failure -> new ReplicaException(Statuses.error(failure)));
+    }
+
+    private <T> CompletableFuture<T> call(
+            String address, BiConsumer<Channel, StreamObserver<T>> start, UnaryOperator<Throwable> mapping) {
         CompletableFuture<T> future = new CompletableFuture<>();
-        start.accept(new StreamObserver<>() {
+        ChannelPool pool = pool(address);
+        // The node may be up again: do not wait for the backoff after earlier failures.
+        pool.resetBackoff();
+        ChannelPool.Lease lease = pool.take();
+        var unused = future.whenComplete((answer, failure) -> lease.close());
+        start.accept(lease.channel(), new StreamObserver<>() {
             @Override
             public void onNext(T answer) {
                 future.complete(answer);
@@ -176,6 +199,6 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
 
     @Override
     public void close() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+        allPools().forEach(ChannelPool::disconnect);
     }
 }

@@ -14,6 +14,7 @@ final class FailoverTimings {
     private final LongSupplier nanos;
     private long lastContact = NEVER;
     private long electionStart = NEVER;
+    private long lastEntries = NEVER;
 
     FailoverTimings(LongSupplier nanos) {
         this.nanos = nanos;
@@ -23,6 +24,16 @@ final class FailoverTimings {
     synchronized void onLeaderContact() {
         lastContact = nanos.getAsLong();
         electionStart = NEVER;
+    }
+
+    /** Called for each message of a leader that has entries, before {@link #onLeaderContact}. */
+    synchronized void onEntries() {
+        lastEntries = nanos.getAsLong();
+    }
+
+    /** The time from the last entries to the last contact, in nanoseconds. */
+    synchronized long sinceEntriesNanos() {
+        return lastEntries == NEVER || lastContact == NEVER ? Long.MAX_VALUE : lastContact - lastEntries;
     }
 
     /** Called for each vote request of this node. The first one starts the election. */

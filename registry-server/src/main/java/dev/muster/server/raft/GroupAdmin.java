@@ -181,17 +181,17 @@ final class GroupAdmin {
     }
 
     /**
-     * Starts an election because the leader of this term is dead. Does nothing if the last log entry of this node is
+     * Starts an election because the leader of this term is gone. Does nothing if the last log entry of this node is
      * not of this term. Sends the same request to the local Ratis server as a leader does in a leadership transfer.
      */
-    void startElection(Leadership ended) {
+    void startElection(Leadership ended, String why) {
         DivisionInfo info = division.getInfo();
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         RaftPeerId leader = info.getLeaderId();
         if (info.getCurrentTerm() != ended.term() || leader == null || last == null || last.getTerm() != ended.term()) {
             return;
         }
-        LOG.info("the leader {} is dead; this node starts an election", ended.leader());
+        LOG.info("the leader {} {}; this node starts an election", ended.leader(), why);
         startElection(leader, last);
     }
 

@@ -10,9 +10,12 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A broken connection alone is no proof, because networks fail, too. The leader counts as dead only if its port also
  * refuses a new connection. Even this may be wrong for the rest of the cluster. An unnecessary election then costs a
  * short unavailability, but no safety: elections and reads do not depend on assumptions about time.
+ *
+ * <p>A host that is lost closes nothing. While the connection stays open, {@link SilentLeader} decides.
  *
  * <p>The followers start their elections one after the other, so that the votes do not split. The follower with the
  * longest log is first, because it does not vote for a node with a shorter log. If its election fails, the ordinary
@@ -47,7 +52,8 @@ final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable {
     private final Supplier<List<Peer>> members;
     private final BooleanSupplier hasBacklog;
     private final ToIntFunction<Peer> compareLog;
-    private final Consumer<Leadership> startElection;
+    private final SilentLeader silence;
+    private final BiConsumer<Leadership, String> startElection;
 
     private Leadership leadership = Leadership.unknown(0);
     private @Nullable Socket connection;
@@ -61,7 +67,7 @@ final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable {
      * @param hasBacklog whether this node has many entries to apply; it then lets all other followers go first
      * @param compareLog compares the log of another member with the log of this node: positive if the other one is
      *     longer, negative if it is shorter, 0 if they are equal or the member does not answer
-     * @param startElection starts an election because this leadership has ended
+     * @param startElection starts an election because this leadership has ended; the text says what the leader did
      */
     LeaderLivenessProbe(
             String self,
@@ -69,7 +75,9 @@ final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable {
             Supplier<List<Peer>> members,
             BooleanSupplier hasBacklog,
             ToIntFunction<Peer> compareLog,
-            Consumer<Leadership> startElection) {
+            SilentLeader silence,
+            BiConsumer<Leadership, String> startElection) {
+        this.silence = silence;
         this.self = self;
         this.security = security;
         this.members = members;
@@ -114,35 +122,60 @@ final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable {
         if (peer != null && awaitDisconnect(leader, address(peer)) && isDead(leader, address(peer))) {
             pause(leader, (long) electionRank(leader) * ELECTION_DELAY_MILLIS);
             if (isCurrent(leader)) {
-                startElection.accept(leader);
+                startElection.accept(leader, "is dead");
             }
         }
         pause(leader, RETRY_MILLIS);
     }
 
     /**
-     * Connects to the leader and waits until the connection ends. Returns false if there was no connection or this node
-     * closed it.
+     * Connects to the leader and waits until the connection ends. Returns false if there was no connection, if this node
+     * closed it, or after a verdict on the silence of the leader.
      */
-    private boolean awaitDisconnect(Leadership leader, InetSocketAddress address) {
+    private boolean awaitDisconnect(Leadership leader, InetSocketAddress address) throws InterruptedException {
         try (Socket socket = new Socket()) {
+            long start = System.nanoTime();
             socket.connect(address, CONNECT_MILLIS);
+            Duration roundTrip = Duration.ofNanos(System.nanoTime() - start);
             socket.setSoTimeout(CONNECT_MILLIS);
             PeerLink.greet(socket, security);
-            socket.setSoTimeout(0);
             if (!setConnection(leader, socket)) {
                 return false;
             }
-            try {
-                while (socket.getInputStream().read() >= 0) {
-                    // The content does not matter.
+            try (SilentLeader.Watch watch = silence.watch(leader, new TcpHandshakes(address), roundTrip)) {
+                while (staysOpen(socket, watch.delay())) {
+                    Optional<SilentLeader.Verdict> verdict = watch.check();
+                    if (verdict.isPresent()) {
+                        succeed(leader, watch, verdict.get());
+                        return false;
+                    }
                 }
-            } catch (IOException connectionReset) {
-                // Has the same meaning as an orderly end of the connection.
             }
             return isCurrent(leader);
         } catch (IOException notConnected) {
             return false;
+        }
+    }
+
+    private static boolean staysOpen(Socket socket, Duration time) {
+        try {
+            socket.setSoTimeout((int) time.toMillis() + 1);
+            while (socket.getInputStream().read() >= 0) {
+                // The content does not matter.
+            }
+            return false;
+        } catch (SocketTimeoutException open) {
+            return true;
+        } catch (IOException connectionReset) {
+            return false;
+        }
+    }
+
+    private void succeed(Leadership leader, SilentLeader.Watch watch, SilentLeader.Verdict verdict)
+            throws InterruptedException {
+        pause(leader, (long) rankAmong(verdict.rivals()) * ELECTION_DELAY_MILLIS);
+        if (isCurrent(leader) && watch.isSilent()) {
+            startElection.accept(leader, verdict.reason().text);
         }
     }
 
@@ -165,10 +198,13 @@ final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable {
      * others.
      */
     int electionRank(Leadership leader) {
-        List<Peer> others = members.get().stream()
+        return rankAmong(members.get().stream()
                 .filter(peer ->
                         !peer.node().equals(leader.leader()) && !peer.node().equals(self))
-                .toList();
+                .toList());
+    }
+
+    private int rankAmong(List<Peer> others) {
         int ahead = (int) others.stream().filter(this::isAhead).count();
         return ahead + (hasBacklog.getAsBoolean() ? others.size() + 1 : 0);
     }

@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.muster.internal.v1.PeerView;
+import dev.muster.internal.v1.PortComplaint;
+import dev.muster.server.raft.transport.PeerConnector;
+import dev.muster.server.raft.transport.PingTopic;
 import dev.muster.server.replica.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -22,15 +28,30 @@ final class MemberPings implements AutoCloseable {
 
     private static final int CONNECTS_AFTER_DELAY = 20;
 
+    /** More than a jumbo frame. */
+    private static final int LARGE_BYTES = 10_000;
+
+    /** So short that a single dead connection does not fail a health check. */
+    private static final Duration LARGE_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration COMPLAINT_TIMEOUT = Duration.ofSeconds(1);
+
     private long runs;
     private long connectsUntil;
     private final RaftPortPinger ports;
+
+    /** A large ping that is lost blocks its connection, so it must not use the one that elections need. */
+    private final PeerConnector largeConnections;
+
+    private final RaftPortPinger largePings;
+    private volatile List<String> reached = List.of();
     private final Supplier<List<Peer>> others;
     private final Map<Peer, CompletableFuture<PingReply>> newest = new ConcurrentHashMap<>();
 
-    /** Creates pings that close {@code ports} at the end. */
-    MemberPings(RaftPortPinger ports, Supplier<List<Peer>> others) {
-        this.ports = ports;
+    MemberPings(PeerConnector connector, Supplier<List<Peer>> others) {
+        this.ports = new RaftPortPinger(connector);
+        this.largeConnections = new PeerConnector(connector.security());
+        this.largePings = new RaftPortPinger(largeConnections);
         this.others = others;
     }
 
@@ -39,6 +60,10 @@ final class MemberPings implements AutoCloseable {
         List<Peer> members = others.get();
         newest.keySet().retainAll(members);
         runs++;
+        reached = newest.entrySet().stream()
+                .filter(ping -> wasAnswered(ping.getValue()))
+                .map(ping -> ping.getKey().node())
+                .toList();
         if (!newest.values().stream().allMatch(MemberPings::wasQuick)) {
             connectsUntil = runs + CONNECTS_AFTER_DELAY;
         }
@@ -53,15 +78,49 @@ final class MemberPings implements AutoCloseable {
         }
     }
 
+    private static boolean wasAnswered(CompletableFuture<PingReply> ping) {
+        return ping.isDone() && !ping.isCompletedExceptionally();
+    }
+
     private static boolean wasQuick(CompletableFuture<PingReply> ping) {
-        return ping.isDone()
-                && !ping.isCompletedExceptionally()
-                && ping.join().roundTrip().compareTo(QUICK) < 0;
+        return wasAnswered(ping) && ping.join().roundTrip().compareTo(QUICK) < 0;
     }
 
     /** The newest ping of this member, see {@link RaftPortPinger#ping}. */
     CompletableFuture<PingReply> newest(Peer member) {
         return newest.computeIfAbsent(member, this::connectAndPing);
+    }
+
+    /** The names of the members that had answered their pings at the last run. */
+    List<String> reached() {
+        return reached;
+    }
+
+    /** Sends a ping that needs packets of the full size. Fails if the member does not answer. */
+    CompletableFuture<?> large(Peer member) {
+        return largePings.ask(member.raftAddress(), PingTopic.LARGE, new byte[LARGE_BYTES], LARGE_TIMEOUT);
+    }
+
+    /** Asks what the member observes now. Empty if the member does not answer, or has an older release. */
+    CompletableFuture<Optional<PeerView>> view(Peer member, Duration timeout) {
+        return ports.ask(member.raftAddress(), PingTopic.VIEW, new byte[0], timeout)
+                .handle((answer, failure) ->
+                        failure == null ? answer.flatMap(MemberPings::parseView) : Optional.empty());
+    }
+
+    static Optional<PeerView> parseView(byte[] answer) {
+        try {
+            return Optional.of(PeerView.parseFrom(answer));
+        } catch (InvalidProtocolBufferException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    void tellAll(PortComplaint complaint) {
+        for (Peer member : others.get()) {
+            var unused = ports.ask(
+                    member.raftAddress(), PingTopic.PORT_COMPLAINT, complaint.toByteArray(), COMPLAINT_TIMEOUT);
+        }
     }
 
     private CompletableFuture<PingReply> connectAndPing(Peer member) {
@@ -71,5 +130,7 @@ final class MemberPings implements AutoCloseable {
     @Override
     public void close() {
         ports.close();
+        largePings.close();
+        largeConnections.close();
     }
 }

@@ -41,6 +41,15 @@ final class MemberReplies {
                 .toList();
     }
 
+    /** All other members, and whether they have answered this leader within the election timeout. */
+    List<CommitProgress.Follower> followers() {
+        Set<RaftPeerId> confirmed =
+                contact.confirmedSince(System.nanoTime() - timeouts.max().toNanos());
+        return others().stream()
+                .map(peer -> new CommitProgress.Follower(peer, confirmed.contains(idOf(peer))))
+                .toList();
+    }
+
     /**
      * The number of log entries that each other member has not confirmed to this leader; 0 on other nodes.
      *

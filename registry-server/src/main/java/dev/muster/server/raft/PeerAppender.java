@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.raft;
 
+import dev.muster.internal.v1.PeerView;
 import dev.muster.server.raft.transport.FrameKind;
 import dev.muster.server.raft.transport.PeerLink;
+import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.raft.transport.RefusedException;
+import dev.muster.server.task.MessageThrottle;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +32,8 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +78,9 @@ final class PeerAppender extends LogAppenderBase {
     private final long term;
     private final PeerLink entryLink;
     private final PeerLink heartbeatLink;
-    private final long heartbeatMillis;
+    private final HeartbeatTimes heartbeats;
+    private final EntryFlow flow;
+    private final MessageThrottle warnings = new MessageThrottle(System::nanoTime);
     private final Thread heartbeatThread;
     /** Confined to the sender thread. */
     private final AppendBackoff backoff = new AppendBackoff(this::warnOfStall);
@@ -79,6 +89,7 @@ final class PeerAppender extends LogAppenderBase {
     private volatile boolean heartbeatRequested;
     private volatile boolean installing;
     private volatile boolean collecting;
+    private volatile long lastEntriesNanos = System.nanoTime();
     /** The send time of the entries that the follower has not answered yet. */
     private volatile @Nullable Timestamp entriesSent;
     /** How long the sender waits for new entries. Confined to the sender thread. */
@@ -90,7 +101,8 @@ final class PeerAppender extends LogAppenderBase {
             FollowerInfo follower,
             QuorumContact quorumContact,
             PeerLinkFactory links,
-            DamagedCopies damagedCopies) {
+            DamagedCopies damagedCopies,
+            EntryFlow flow) {
         super(server, leaderState, follower);
         this.quorumContact = quorumContact;
         this.damagedCopies = damagedCopies;
@@ -98,10 +110,10 @@ final class PeerAppender extends LogAppenderBase {
         this.term = server.getInfo().getCurrentTerm();
         this.entryLink = links.dataLink(follower.getPeer());
         this.heartbeatLink = links.controlLink(follower.getPeer());
-        this.heartbeatMillis =
+        this.heartbeats = HeartbeatTimes.of(Duration.ofMillis(
                 RaftServerConfigKeys.Rpc.timeoutMin(server.getRaftServer().getProperties())
-                                .toLong(TimeUnit.MILLISECONDS)
-                        / 2;
+                        .toLong(TimeUnit.MILLISECONDS)));
+        this.flow = flow;
         this.heartbeatThread = BackgroundTasks.daemonThreads("muster-heartbeat-" + follower.getId())
                 .newThread(this::sendHeartbeats);
     }
@@ -162,6 +174,7 @@ final class PeerAppender extends LogAppenderBase {
      */
     @Override
     public long getHeartbeatWaitTimeMs() {
+        long heartbeatMillis = TimeUnit.NANOSECONDS.toMillis(heartbeats.interval(System.nanoTime() - lastEntriesNanos));
         return Math.max(
                 heartbeatMillis - getFollower().getLastRpcResponseTime().elapsedTimeMs(),
                 heartbeatMillis / 2 - getFollower().getLastHeartbeatSendTime().elapsedTimeMs());
@@ -203,7 +216,9 @@ final class PeerAppender extends LogAppenderBase {
         collectEntries();
         // Connects first, so that entries and snapshots are not read from the disk repeatedly for a follower that is
         // down.
+        flow.onAttempt();
         entryLink.connect();
+        flow.onConnected();
         SnapshotInfo snapshot = shouldInstallSnapshot();
         if (snapshot != null) {
             installSnapshot(snapshot);
@@ -211,6 +226,8 @@ final class PeerAppender extends LogAppenderBase {
             sendEntries(getFollower().getNextIndex());
         } else if (getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex()) {
             append(entryLink, getFollower().getNextIndex(), List.of());
+        } else {
+            flow.onSettled();
         }
     }
 
@@ -225,16 +242,27 @@ final class PeerAppender extends LogAppenderBase {
     private void sendEntries(long first, List<LogEntryProto> entries) throws IOException {
         AppendResult result;
         entriesSent = Timestamp.currentTime();
+        hastenHeartbeats();
         try {
             result = append(entryLink, first, entries);
         } finally {
             entriesSent = null;
         }
+        hastenHeartbeats();
         idleWaitNanos = COMMIT_DELAY_NANOS;
         if (result == AppendResult.SUCCESS) {
             backoff.onAccepted();
         } else {
             pause(backoff.onRejected(first, getFollower().getMatchIndex()));
+        }
+    }
+
+    private void hastenHeartbeats() {
+        long now = System.nanoTime();
+        boolean wereSlow = heartbeats.interval(now - lastEntriesNanos) > heartbeats.busy();
+        lastEntriesNanos = now;
+        if (wereSlow) {
+            LockSupport.unpark(heartbeatThread);
         }
     }
 
@@ -288,7 +316,7 @@ final class PeerAppender extends LogAppenderBase {
             for (InstallSnapshotRequestProto chunk :
                     newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
                 getFollower().updateLastRpcSendTime(false);
-                var reply = entryLink.call(FrameKind.INSTALL_SNAPSHOT, chunk, InstallSnapshotReplyProto.parser());
+                var reply = call(entryLink, FrameKind.INSTALL_SNAPSHOT, chunk, InstallSnapshotReplyProto.parser());
                 getFollower().updateLastRpcResponseTime();
                 switch (reply.getResult()) {
                     case SUCCESS -> {}
@@ -334,6 +362,7 @@ final class PeerAppender extends LogAppenderBase {
                     entryLink.hangUp();
                 }
                 unreachable = false;
+                replaceDeadConnection();
             } catch (IOException | RuntimeException e) {
                 LOG.debug("{}: {}", this, e.toString());
                 unreachable = true;
@@ -342,6 +371,23 @@ final class PeerAppender extends LogAppenderBase {
             }
         }
         heartbeatLink.close();
+    }
+
+    private void replaceDeadConnection() throws IOException {
+        if (!flow.takeQuestion()) {
+            return;
+        }
+        Optional<PeerView> view =
+                heartbeatLink.ping(PingTopic.VIEW, new byte[0]).flatMap(MemberPings::parseView);
+        if (view.isPresent() && flow.onAnswer(view.get())) {
+            entryLink.replace();
+            if (warnings.isDue("dead connection")) {
+                LOG.warn(
+                        "member {} at {} answers heartbeats, but the connection for its entries delivers nothing; the leader replaces that connection",
+                        getFollowerId(),
+                        getFollower().getPeer().getAddress());
+            }
+        }
     }
 
     /**
@@ -381,7 +427,7 @@ final class PeerAppender extends LogAppenderBase {
                 .newAppendEntriesRequestProto(getFollower(), entries, previous, CallId.getAndIncrement()));
         quorumContact.beginTerm(request.getLeaderTerm());
         getFollower().updateLastRpcSendTime(entries.isEmpty());
-        AppendEntriesReplyProto reply = link.call(FrameKind.APPEND_ENTRIES, request, AppendEntriesReplyProto.parser());
+        AppendEntriesReplyProto reply = call(link, FrameKind.APPEND_ENTRIES, request, AppendEntriesReplyProto.parser());
         getFollower().updateLastRpcResponseTime();
         getFollower().updateLastRespondedAppendEntriesSendTime(sent);
         getFollower().updateCommitIndex(reply.getFollowerCommit());
@@ -392,6 +438,22 @@ final class PeerAppender extends LogAppenderBase {
             throw higherTermError(reply.getTerm());
         }
         return reply.getResult();
+    }
+
+    private <R extends MessageLite> R call(PeerLink link, FrameKind kind, MessageLite request, Parser<R> replies)
+            throws IOException {
+        if (link.equals(heartbeatLink)) {
+            return link.call(kind, request, replies);
+        }
+        flow.onAttempt();
+        try {
+            R reply = link.call(kind, request, replies);
+            flow.onSettled();
+            return reply;
+        } catch (RefusedException refusal) {
+            flow.onSettled();
+            throw refusal;
+        }
     }
 
     private IOException higherTermError(long term) {

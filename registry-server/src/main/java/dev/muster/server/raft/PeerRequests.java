@@ -137,6 +137,9 @@ final class PeerRequests implements PeerServer.Handler {
 
     private void recordLeaderContact(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
         if (reply.getResult() != AppendResult.NOT_LEADER) {
+            if (request.getEntriesCount() > 0) {
+                failoverTimings.onEntries();
+            }
             failoverTimings.onLeaderContact();
             readiness.onAppendRequest(request.getLeaderTerm(), AppendRequests.commitIndexOfLeader(request));
         }

@@ -7,7 +7,6 @@ import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
 import dev.muster.server.raft.transport.PeerServer;
 import dev.muster.server.raft.transport.RefusedException;
-import dev.muster.v1.StatusResponse;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -15,7 +14,6 @@ import java.net.SocketTimeoutException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -46,6 +44,7 @@ final class PeerRpc implements RaftServerRpc {
     private final VoteStore votes;
     private final FailoverTimings failoverTimings;
     private final DamagedCopies damagedCopies;
+    private final CommitProgress commits;
     private final PeerServer server;
     private final Map<RaftPeerId, RaftPeer> peers = new ConcurrentHashMap<>();
 
@@ -55,6 +54,7 @@ final class PeerRpc implements RaftServerRpc {
         this.votes = parts.votes();
         this.failoverTimings = parts.failoverTimings();
         this.damagedCopies = parts.damagedCopies();
+        this.commits = parts.commits();
         this.server = new PeerServer(
                 parts.listen(),
                 links.connector().security(),
@@ -78,8 +78,8 @@ final class PeerRpc implements RaftServerRpc {
         server.start();
     }
 
-    void answerPingsWith(Supplier<StatusResponse> health) {
-        server.answerPingsWith(() -> health.get().toByteArray());
+    PeerServer port() {
+        return server;
     }
 
     @Override
@@ -100,8 +100,8 @@ final class PeerRpc implements RaftServerRpc {
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         votes.persist();
         if (!GroupAdmin.isLogComparison(request)) {
-            if (damagedCopies.abstains()) {
-                throw new IOException("this node has a damaged log entry, and leaves the election to the others");
+            if (damagedCopies.abstains() || commits.abstains()) {
+                throw new IOException("this node has yielded, and leaves the election to the others");
             }
             failoverTimings.onVoteRequested();
         }

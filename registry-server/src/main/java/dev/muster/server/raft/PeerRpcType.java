@@ -35,7 +35,8 @@ public final class PeerRpcType implements RpcType {
             SnapshotReceiver snapshots,
             LogDivergence divergence,
             EntryVerifier verifier,
-            DamagedCopies damagedCopies) {}
+            DamagedCopies damagedCopies,
+            CommitProgress commits) {}
 
     static Parameters parameters(Components components) {
         Parameters parameters = new Parameters();
@@ -67,7 +68,13 @@ public final class PeerRpcType implements RpcType {
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
             PeerAppender appender = new PeerAppender(
-                    server, state, follower, components.contact, components.links, components.damagedCopies);
+                    server,
+                    state,
+                    follower,
+                    components.contact,
+                    components.links,
+                    components.damagedCopies,
+                    components.commits.newFlow(follower.getId()));
             components.contact.setAppender(follower.getId(), appender);
             return appender;
         }

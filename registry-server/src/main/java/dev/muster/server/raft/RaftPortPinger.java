@@ -3,11 +3,13 @@ package dev.muster.server.raft;
 
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerLink;
+import dev.muster.server.raft.transport.PingTopic;
 import dev.muster.v1.StatusResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * Pings the Raft ports of other nodes, on the idle connection that {@link PeerConnector} keeps: a TLS handshake each second would take a
@@ -54,16 +57,34 @@ public final class RaftPortPinger implements AutoCloseable {
         return start(address, true);
     }
 
+    /** Sends a ping of any topic. The answer is empty if the node does not know the topic. */
+    CompletableFuture<Optional<byte[]>> ask(String address, PingTopic topic, byte[] content, Duration timeout) {
+        return run(() -> exchange(PeerLinkFactory.parseAddress(address), topic, content, (int) timeout.toMillis()));
+    }
+
     private CompletableFuture<PingReply> start(String address, boolean connects) {
+        return run(() -> send(PeerLinkFactory.parseAddress(address), connects));
+    }
+
+    private <T> CompletableFuture<T> run(CheckedSupplier<T, IOException> ping) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return send(PeerLinkFactory.parseAddress(address), connects);
+                        return ping.get();
                     } catch (IOException e) {
                         throw new UncheckedIOException(e.getMessage(), e);
                     }
                 },
                 executor);
+    }
+
+    private Optional<byte[]> exchange(InetSocketAddress address, PingTopic topic, byte[] content, int timeoutMillis)
+            throws IOException {
+        try (PeerLink link = new PeerLink(address, connector, timeoutMillis, timeoutMillis)) {
+            Optional<byte[]> answer = link.ping(topic, content);
+            link.release();
+            return answer;
+        }
     }
 
     private PingReply send(InetSocketAddress address, boolean connects) throws IOException {
@@ -74,14 +95,19 @@ public final class RaftPortPinger implements AutoCloseable {
             }
         }
         long connected = System.nanoTime();
-        try (PeerLink link = new PeerLink(address, connector, TIMEOUT_MILLIS, TIMEOUT_MILLIS)) {
-            Optional<byte[]> health = link.ping();
-            link.release();
-            Duration roundTrip = Duration.ofNanos(Math.max(connected - start, System.nanoTime() - connected));
-            return new PingReply(
-                    roundTrip,
-                    health.isPresent() ? Optional.of(StatusResponse.parseFrom(health.get())) : Optional.empty());
+        Optional<byte[]> health;
+        try {
+            health = exchange(address, PingTopic.HEALTH, new byte[0], TIMEOUT_MILLIS);
+        } catch (SocketTimeoutException silence) {
+            throw connects
+                    ? new IOException(
+                            "the host accepts connections, but no answer arrives; the node hangs, or the network drops large packets (MTU)",
+                            silence)
+                    : silence;
         }
+        Duration roundTrip = Duration.ofNanos(Math.max(connected - start, System.nanoTime() - connected));
+        return new PingReply(
+                roundTrip, health.isPresent() ? Optional.of(StatusResponse.parseFrom(health.get())) : Optional.empty());
     }
 
     /** Does not wait for running pings; they end after their timeout at the latest. */

@@ -8,6 +8,7 @@ import dev.muster.core.apply.CommandResult;
 import dev.muster.core.event.EventRecord;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.PortComplaint;
 import dev.muster.server.memory.HeapShortage;
 import dev.muster.server.memory.LeaderQuota;
 import dev.muster.server.metrics.RaftMetrics;
@@ -16,6 +17,8 @@ import dev.muster.server.raft.preflight.MetadataPreflight;
 import dev.muster.server.raft.preflight.StoragePreflight;
 import dev.muster.server.raft.preflight.VoteStore;
 import dev.muster.server.raft.transport.PeerConnector;
+import dev.muster.server.raft.transport.PeerServer;
+import dev.muster.server.raft.transport.PingTopic;
 import dev.muster.server.replica.AppliedEntry;
 import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.Leadership;
@@ -119,9 +122,10 @@ public final class RaftReplica implements Replica {
     private final ElectionTimeouts electionTimeouts;
     private final MemberReplies members;
     private final MemberPings pings;
+    private final CommitProgress commits;
     private final FailoverTimings failoverTimings = new FailoverTimings(System::nanoTime);
     private final EntryVerifier verifier = new EntryVerifier();
-    private final DamageReports damageReports = new DamageReports();
+    private final FaultReports faultReports = new FaultReports();
     private final WriteGate writeGate = new WriteGate();
     private final LeaderQuota leaderQuota = new LeaderQuota(this::state);
     private final HeapShortage heapShortage =
@@ -156,7 +160,7 @@ public final class RaftReplica implements Replica {
         this.groupId = RaftGroupId.valueOf(
                 UUID.nameUUIDFromBytes((config.clusterId() + "/" + GROUP).getBytes(StandardCharsets.UTF_8)));
         DamagedCopies damagedCopies = new DamagedCopies(
-                new DamageRemedies(), verifier, electionTimeouts, System::nanoTime, damageReports, fatal);
+                new DamageRemedies(), verifier, electionTimeouts, System::nanoTime, faultReports, fatal);
         this.stateMachine = new RegistryStateMachine(
                 config.clusterId(),
                 GROUP,
@@ -191,6 +195,7 @@ public final class RaftReplica implements Replica {
                 stateMachine::position,
                 System::nanoTime);
         LogSyncTimes.addListener(memberId(), metrics::onSynced);
+        this.commits = new CommitProgress(config.self().node(), electionTimeouts, System::nanoTime, faultReports);
         this.server = buildServer(damagedCopies);
         this.division = server.getDivision(groupId);
         this.admin = new GroupAdmin(
@@ -198,13 +203,22 @@ public final class RaftReplica implements Replica {
         this.watchdog = new ReplicaWatchdog(
                 division, quorumContact, admin::stepDown, tasks, failoverTimings, electionTimeouts, fatal);
         this.members = new MemberReplies(config.self().node(), leadership, quorumContact, admin, electionTimeouts);
-        this.pings = new MemberPings(new RaftPortPinger(connector), members::others);
+        this.pings = new MemberPings(connector, members::others);
+        PeerViews views = new PeerViews(division, port(), pings, members);
+        SilentLeader silence = new SilentLeader(
+                HeartbeatTimes.of(options.electionTimeoutMin()),
+                electionTimeouts,
+                failoverTimings,
+                views,
+                System::nanoTime);
+        views.serve(silence, listeners);
         this.leaderProbe = new LeaderLivenessProbe(
                 config.self().node(),
                 options.security(),
                 admin::members,
                 this::hasBacklog,
                 admin::compareLog,
+                silence,
                 admin::startElection);
     }
 
@@ -264,7 +278,8 @@ public final class RaftReplica implements Replica {
                         new SnapshotReceiver(snapshots, fatal),
                         new LogDivergence(folder, fatal),
                         verifier,
-                        damagedCopies)))
+                        damagedCopies,
+                        commits)))
                 // The default of Ratis formats the disk.
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
@@ -534,8 +549,19 @@ public final class RaftReplica implements Replica {
     private boolean check() throws IOException {
         leadership.detectLostLeader();
         boolean isLeaderInDoubt = watchdog.checkLeader();
+        checkCommits();
         raiseMark();
-        return isLeaderInDoubt || durableMark.index() < log().getLastCommittedIndex();
+        return isLeaderInDoubt
+                || !commits.stall().waited().isZero()
+                || durableMark.index() < log().getLastCommittedIndex();
+    }
+
+    private void checkCommits() {
+        if (!division.getInfo().isLeader()) {
+            commits.onFollowing();
+        } else if (commits.check(log().getLastCommittedIndex(), log().getFlushIndex(), members::followers)) {
+            admin.stepDown();
+        }
     }
 
     /**
@@ -580,7 +606,26 @@ public final class RaftReplica implements Replica {
 
     /** Tells the other members this status in the answers to their pings. The supplier must not block. */
     public void answerPingsWith(Supplier<StatusResponse> health) {
-        ((PeerRpc) server.getServerRpc()).answerPingsWith(health);
+        port().answerPings(PingTopic.HEALTH, content -> health.get().toByteArray());
+    }
+
+    /** Sends a ping to the Raft port of another member that needs packets of the full size. Fails without an answer. */
+    public CompletableFuture<?> sendLargePing(Peer member) {
+        return pings.large(member);
+    }
+
+    @Override
+    public void tellMembers(PortComplaint complaint) {
+        pings.tellAll(complaint);
+    }
+
+    /** What keeps this node from committing or replicating as the leader. */
+    public CommitStall commitStall() {
+        return commits.stall();
+    }
+
+    private PeerServer port() {
+        return ((PeerRpc) server.getServerRpc()).port();
     }
 
     /**
@@ -595,9 +640,9 @@ public final class RaftReplica implements Replica {
         return repairs;
     }
 
-    /** Passes the reports about damaged log entries since the start to the event log, which must not block. */
-    public void reportDamageTo(Consumer<String> eventLog) {
-        damageReports.sendTo(eventLog);
+    /** Passes the reports about damaged entries and stalled commits since the start to the event log, which must not block. */
+    public void reportFaultsTo(Consumer<String> eventLog) {
+        faultReports.sendTo(eventLog);
     }
 
     @Override

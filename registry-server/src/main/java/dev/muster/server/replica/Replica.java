@@ -5,6 +5,7 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.apply.CommandResult;
 import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.PortComplaint;
 import dev.muster.v1.Result;
 import java.util.List;
 import java.util.Optional;
@@ -114,6 +115,12 @@ public interface Replica extends AutoCloseable {
      * leads.
      */
     CompletableFuture<Void> transferLeadership(String node);
+
+    /**
+     * Passes the complaint to the listeners of the other members, without their client ports. The message may be lost. A
+     * replica without other members does nothing.
+     */
+    default void tellMembers(PortComplaint complaint) {}
 
     /** Writes a snapshot. Completes when the snapshot is durable and has been verified by reading it back. */
     CompletableFuture<SnapshotTaken> takeSnapshot();

@@ -3,6 +3,7 @@ package dev.muster.server.replica;
 
 import dev.muster.core.RegistryState;
 import dev.muster.core.event.EventRecord;
+import dev.muster.internal.v1.PortComplaint;
 import java.util.List;
 
 /**
@@ -32,4 +33,7 @@ public interface ReplicaListener {
      * applied: the state is then complete, and every lease has its full time to live again.
      */
     default void onLeadership(Leadership leadership) {}
+
+    /** Called on any thread when another member cannot reach the client port of its leader. */
+    default void onPortComplaint(PortComplaint complaint) {}
 }

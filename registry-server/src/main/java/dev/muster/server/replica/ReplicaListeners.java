@@ -3,6 +3,7 @@ package dev.muster.server.replica;
 
 import dev.muster.core.RegistryState;
 import dev.muster.core.event.EventRecord;
+import dev.muster.internal.v1.PortComplaint;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -41,5 +42,10 @@ public final class ReplicaListeners implements ReplicaListener {
     @Override
     public void onLeadership(Leadership leadership) {
         listeners.forEach(listener -> listener.onLeadership(leadership));
+    }
+
+    @Override
+    public void onPortComplaint(PortComplaint complaint) {
+        listeners.forEach(listener -> listener.onPortComplaint(complaint));
     }
 }

@@ -23,6 +23,7 @@ final class Admission<C> {
     private final BiConsumer<C, Runnable> start;
     private final ArrayDeque<C> waiting = new ArrayDeque<>();
     private int starting;
+    private volatile boolean isSaturated;
 
     /** {@code start} starts a connection, and runs its second argument in a later task, when the port has room for another one. */
     Admission(BiConsumer<C, Runnable> start) {
@@ -40,6 +41,11 @@ final class Admission<C> {
         return waiting.size();
     }
 
+    /** Whether a further connection would have to wait. Thread-safe. */
+    boolean isSaturated() {
+        return isSaturated;
+    }
+
     /** Removes the connection that has waited longest, so that the caller can close it. */
     Optional<C> removeOldest() {
         return Optional.ofNullable(waiting.pollFirst());
@@ -50,6 +56,7 @@ final class Admission<C> {
             starting++;
             start.accept(waiting.removeLast(), this::onStarted);
         }
+        isSaturated = starting == MAX_STARTING;
     }
 
     private void onStarted() {

@@ -38,6 +38,11 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
         this.admits = admits;
     }
 
+    /** Whether a further connection would have to wait for its turn. Thread-safe. */
+    boolean isSaturated() {
+        return admission.isSaturated();
+    }
+
     @Override
     protected int doReadMessages(List<Object> accepted) throws Exception {
         int count = super.doReadMessages(accepted);

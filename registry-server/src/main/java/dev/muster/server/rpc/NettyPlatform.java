@@ -10,13 +10,16 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Platform} for production: the system clocks, the threads of the connections and threads for replies. Thread-safe. */
@@ -35,6 +38,7 @@ final class NettyPlatform implements Platform, AutoCloseable {
             // The replica stops after the client port, and its listeners must not throw.
             new ThreadPoolExecutor.DiscardPolicy());
     private final Executor executor;
+    private volatile BooleanSupplier connectionsWait = () -> false;
 
     NettyPlatform(EventLoopGroup connections, TaskFailureListener failures) {
         this.connections = connections;
@@ -81,6 +85,32 @@ final class NettyPlatform implements Platform, AutoCloseable {
     public void schedule(Duration delay, Runnable task) {
         CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, executor)
                 .execute(task);
+    }
+
+    @Override
+    public void scheduleBehindConnections(Duration delay, Runnable task) {
+        schedule(delay, () -> passThrough(connections.iterator(), task));
+    }
+
+    private void passThrough(Iterator<EventExecutor> threads, Runnable task) {
+        if (!threads.hasNext()) {
+            executor.execute(task);
+            return;
+        }
+        try {
+            threads.next().execute(() -> passThrough(threads, task));
+        } catch (RejectedExecutionException portIsClosed) {
+            // The node stops, and discards its timers.
+        }
+    }
+
+    void followAdmission(BooleanSupplier hasWaitingConnections) {
+        connectionsWait = hasWaitingConnections;
+    }
+
+    @Override
+    public boolean hasWaitingConnections() {
+        return connectionsWait.getAsBoolean();
     }
 
     /** Uses the timers of the calling thread if it has any. Those of the JDK wake another thread for each call. */

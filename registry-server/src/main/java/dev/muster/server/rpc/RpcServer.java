@@ -91,6 +91,7 @@ public final class RpcServer implements AutoCloseable {
                 () -> Math.min(config.maxConnections(), FileDescriptors.CLIENT_PORT.maxConnections());
         this.received = new ReceiveBuffers(services.budget(), xds::close);
         this.listening = new BoundedServerChannel(maxConnections, services.budget(), this::admit);
+        platform.followAdmission(listening::isSaturated);
         this.server = build(
                 protectedPort(config, maxConnections).addStreamTracerFactory(new ServedCalls(node::onClientServed)));
     }

@@ -31,6 +31,16 @@ public interface Platform {
     /** Runs the task in the {@link #executor}, after the delay. */
     void schedule(Duration delay, Runnable task);
 
+    /** Like {@link #schedule}, but the task also waits for each thread of the connections, so it is late if one is overloaded. */
+    default void scheduleBehindConnections(Duration delay, Runnable task) {
+        schedule(delay, task);
+    }
+
+    /** Whether new connections to the client port wait for their turn. */
+    default boolean hasWaitingConnections() {
+        return false;
+    }
+
     /**
      * Fails the future with a {@link java.util.concurrent.TimeoutException} unless it completes in time, and returns it. The timer
      * is released when the future completes.

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.server.RegistryServices;
 import dev.muster.server.history.EventHistory;
+import dev.muster.server.metrics.LinkFault;
 import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.PeerCalls;
 import dev.muster.server.raft.PingReply;
@@ -13,6 +14,7 @@ import dev.muster.server.raft.RaftPortPinger;
 import dev.muster.server.raft.transport.PeerConnector;
 import dev.muster.server.raft.transport.PeerSecurity;
 import dev.muster.server.raft.transport.PeerServer;
+import dev.muster.server.raft.transport.PingTopic;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.Replica;
 import dev.muster.server.replica.Replicas;
@@ -47,8 +49,10 @@ final class PeerMonitorTest {
     private final PeerCalls calls = new PeerCalls(NodeTls.OFF);
     private final List<String> reports = new ArrayList<>();
     private final RaftPortPinger raftPorts = new RaftPortPinger(new PeerConnector(PeerSecurity.PLAINTEXT));
-    private final PeerMonitor monitor =
-            new PeerMonitor(leader, calls::status, peer -> raftPorts.ping(peer.raftAddress()), reports::add);
+    private final AtomicReference<CompletableFuture<?>> largePing =
+            new AtomicReference<>(CompletableFuture.completedFuture(true));
+    private final PeerMonitor monitor = new PeerMonitor(
+            leader, calls::status, peer -> raftPorts.ping(peer.raftAddress()), peer -> largePing.get(), reports::add);
     private final RpcServer clientPort = RpcServer.open(
             RpcConfig.at(loopback(0)),
             new LocalNode(new NodeInfo("n2", "disk-2", "group-1", "1.0-test"), new NodeHealth(), (PeerDirectory)
@@ -101,6 +105,39 @@ final class PeerMonitorTest {
     }
 
     @Test
+    void linkThatDropsOnlyLargePacketsIsReportedWithItsCause() {
+        largePing.set(CompletableFuture.failedFuture(new IOException("Read timed out")));
+
+        awaitReport("LINK_MTU: the MTU is probably wrong: small packets of node-1 reach n2 at " + raftAddress);
+        assertThat(monitor.unreachable())
+                .extracting(UnreachablePort::getAddress)
+                .containsExactly(raftAddress);
+        assertThat(monitor.linkFaults()).containsExactly(new LinkFault("n2", LinkFault.Traffic.LARGE_PACKETS));
+        assertThat(monitor.urgentWarnings()).singleElement().asString().contains("MTU");
+
+        largePing.set(CompletableFuture.completedFuture(true));
+        awaitReport("LINK_MTU is over");
+        assertThat(monitor.linkFaults()).isEmpty();
+    }
+
+    @Test
+    void cutLinkNamesBothPorts() throws IOException {
+        clientPort.close();
+        awaitReport("HOST_GREY: node n2 has not answered");
+        assertThat(monitor.linkFaults()).containsExactly(new LinkFault("n2", LinkFault.Traffic.CLIENT_PORT));
+
+        raftPort.close();
+
+        await().pollInSameThread().untilAsserted(() -> {
+            monitor.run();
+            assertThat(monitor.unreachable())
+                    .extracting(UnreachablePort::getRaft)
+                    .containsExactly(false, true);
+            assertThat(monitor.linkFaults()).isEmpty();
+        });
+    }
+
+    @Test
     void nodeThatIsDownIsReportedOnce() throws IOException {
         String address = "127.0.0.1:" + clientPort.port();
         raftPort.close();
@@ -123,6 +160,7 @@ final class PeerMonitorTest {
                 leader,
                 address -> answer.get().whenComplete((status, failure) -> questions.incrementAndGet()),
                 peer -> answer.get().thenApply(status -> new PingReply(Duration.ZERO, Optional.empty())),
+                peer -> largePing.get(),
                 reports::add);
         for (int i = 0; i <= HealthCheck.THRESHOLD + 10 * PeerMonitor.OLDER_STATUS_INTERVAL; i++) {
             idle.run();
@@ -138,14 +176,16 @@ final class PeerMonitorTest {
 
     @Test
     void healthInPingsReplacesStatusCallsUntilAnotherCallFails() {
-        raftPort.answerPingsWith(() -> StatusResponse.newBuilder()
-                .setNode("n2")
-                .setReady(true)
-                .setDiskMillis(7)
-                .setHeapBytes(1234)
-                .setAppliedIndex(leader.progress().commitIndex())
-                .build()
-                .toByteArray());
+        raftPort.answerPings(
+                PingTopic.HEALTH,
+                content -> StatusResponse.newBuilder()
+                        .setNode("n2")
+                        .setReady(true)
+                        .setDiskMillis(7)
+                        .setHeapBytes(1234)
+                        .setAppliedIndex(leader.progress().commitIndex())
+                        .build()
+                        .toByteArray());
         AtomicInteger questions = new AtomicInteger();
         var answer = new AtomicReference<>(CompletableFuture.completedFuture(StatusResponse.getDefaultInstance()));
         PeerMonitor quiet = new PeerMonitor(
@@ -153,6 +193,7 @@ final class PeerMonitorTest {
                 address -> answer.get().whenComplete((status, failure) -> questions.incrementAndGet()),
                 peer -> CompletableFuture.completedFuture(
                         raftPorts.ping(peer.raftAddress()).join()),
+                peer -> largePing.get(),
                 reports::add);
 
         for (int i = 0; i < HealthCheck.THRESHOLD + PeerMonitor.STATUS_INTERVAL; i++) {

@@ -36,10 +36,11 @@ final class LeaseReaperTest {
     private final ScriptedReplica replica = new ScriptedReplica(real);
     private final FakeEventLoop loop = new FakeEventLoop();
     private final AtomicLong expired = new AtomicLong();
+    private boolean isUnreachable;
     private final LeaseReaper reaper = start();
 
     private LeaseReaper start() {
-        LeaseReaper started = LeaseReaper.start(replica, loop, expired::addAndGet);
+        LeaseReaper started = LeaseReaper.start(replica, loop, expired::addAndGet, () -> isUnreachable);
         loop.run();
         return started;
     }
@@ -57,6 +58,31 @@ final class LeaseReaperTest {
         assertThat(real.state().catalog().instanceCount()).isZero();
         assertThat(expiries()).hasSize(1);
         assertThat(expired).hasValue(1);
+    }
+
+    @Test
+    void anUnreachableLeaderExpiresNothingAndThenGivesEachLeaseItsTime() {
+        long lease = Replicas.granted(replica, TTL);
+        isUnreachable = true;
+        loop.advance(Duration.ofMillis(3L * TTL));
+        isUnreachable = false;
+
+        loop.advance(ALMOST_TTL);
+        assertThat(exists(lease)).isTrue();
+        loop.advance(TICKS);
+        assertThat(exists(lease)).isFalse();
+    }
+
+    @Test
+    void aFlappingClientPortDelaysExpiriesForABoundedTime() {
+        long lease = Replicas.granted(replica, TTL);
+
+        for (int second = 0; second <= ExpiryPause.LONGEST.toSeconds() + TTL / 1000; second++) {
+            isUnreachable = second % 3 != 2;
+            loop.advance(Duration.ofSeconds(1));
+        }
+
+        assertThat(exists(lease)).isFalse();
     }
 
     @Test

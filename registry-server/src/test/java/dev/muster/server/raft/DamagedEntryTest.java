@@ -134,7 +134,7 @@ final class DamagedEntryTest {
             assertAllHave(group, 2, 0, 1, 2);
             assertThat(log.containing("cannot send log entry")).hasSizeBetween(1, 2);
             List<String> events = new CopyOnWriteArrayList<>();
-            group.replica(leader).reportDamageTo(events::add);
+            group.replica(leader).reportFaultsTo(events::add);
             assertThat(events).anyMatch(event -> event.contains("is skipped"));
         }
     }

@@ -138,7 +138,8 @@ final class LeaderLivenessProbeTest {
                     comparingLogs.complete(null);
                     return logComparisons.getOrDefault(peer.node(), 0);
                 },
-                elections::add);
+                SilentLeaderTest.withoutSilence(),
+                (ended, why) -> elections.add(ended));
         return probe;
     }
 }

@@ -79,7 +79,12 @@ final class PeerRpcTest {
                         new SnapshotReceiver(new SnapshotStore(data), (cause, message, why) -> {}),
                         new LogDivergence(data, (cause, message, why) -> {}),
                         new EntryVerifier(),
-                        DamagedCopiesTest.withoutNode()));
+                        DamagedCopiesTest.withoutNode(),
+                        new CommitProgress(
+                                "n1",
+                                new ElectionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(2), nanos::get),
+                                nanos::get,
+                                report -> {})));
     }
 
     @AfterEach

@@ -33,7 +33,7 @@ final class RaftReplicaTest {
     /** No heartbeat is due before the test is given up. */
     @Test
     void followersHearOfALoneWriteLongBeforeTheNextHeartbeat() throws Exception {
-        RaftOptions patient = RaftGroupFixture.options(Duration.ofMinutes(10), Duration.ofMinutes(11));
+        RaftOptions patient = RaftGroupFixture.options(Duration.ofMinutes(50), Duration.ofMinutes(51));
         try (RaftGroupFixture group = new RaftGroupFixture(root, 3, patient)) {
             RaftReplica leader = group.replica(group.awaitLeader());
             for (int i = 0; i < 3; i++) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.testing.simulation.log;
 
+import dev.muster.internal.v1.PortComplaint;
 import dev.muster.testing.simulation.kernel.Host;
 import java.time.Duration;
 import java.util.HashSet;
@@ -29,6 +30,9 @@ final class RaftNode {
 
         /** The disk has a higher commit index, and perhaps a snapshot of the leader. */
         void onCommitted();
+
+        /** Another member cannot reach the client port of its leader. */
+        void onPortComplaint(PortComplaint complaint);
     }
 
     /**
@@ -107,6 +111,10 @@ final class RaftNode {
     @Nullable
     LeaderRole role() {
         return role;
+    }
+
+    void tellMembers(PortComplaint complaint) {
+        links.forEach(link -> link.send(other -> other.listener.onPortComplaint(complaint)));
     }
 
     /** The number of members that form a majority. */

@@ -7,6 +7,7 @@ import dev.muster.core.apply.CommandResult;
 import dev.muster.core.apply.EntryOutcome;
 import dev.muster.internal.v1.Barrier;
 import dev.muster.internal.v1.Command;
+import dev.muster.internal.v1.PortComplaint;
 import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.LocatedState;
 import dev.muster.server.replica.Peer;
@@ -181,6 +182,11 @@ public final class SimulatedReplica implements Replica {
                         .thenApply(confirmed -> members().stream()
                                 .filter(member -> role.hears(member.node()))
                                 .toList());
+    }
+
+    @Override
+    public void tellMembers(PortComplaint complaint) {
+        raft.tellMembers(complaint);
     }
 
     @Override
@@ -385,6 +391,11 @@ public final class SimulatedReplica implements Replica {
         public void onLeaderHeard(long commitIndex) {
             contact.onHeard(raft.term(), commitIndex);
             contact.update(located);
+        }
+
+        @Override
+        public void onPortComplaint(PortComplaint complaint) {
+            listeners.onPortComplaint(complaint);
         }
 
         @Override

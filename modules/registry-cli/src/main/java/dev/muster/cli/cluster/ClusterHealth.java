@@ -46,14 +46,17 @@ public final class ClusterHealth {
                 .forEach(status -> problems.add(Finding.problem(
                         status.node(),
                         status.node() + " is grey: " + status.grey(),
-                        "check the disk and the load of its host")));
-        statuses.forEach(status -> status.unreachablePorts().stream()
-                .filter(port -> hasAnswered(statuses, port.node()))
-                .forEach(port -> problems.add(Finding.problem(
-                        status.node(),
-                        status.node() + " cannot reach " + port.node() + " at " + port.address()
-                                + (port.raft() ? " (Raft)" : " (clients)"),
-                        "open this port in the firewalls of both hosts and of the network between them"))));
+                        "check the disk, the load and the network of its host")));
+        statuses.forEach(
+                status -> status.unreachablePorts().stream()
+                        .filter(port -> hasAnswered(statuses, port.node()))
+                        .forEach(
+                                port -> problems.add(
+                                        Finding.problem(
+                                                status.node(),
+                                                status.node() + " cannot reach " + port.node() + " at " + port.address()
+                                                        + (port.raft() ? " (Raft)" : " (clients)"),
+                                                "open this port in the firewalls of both hosts and of the network between them, and check that all use the same MTU"))));
         if (statuses.stream().allMatch(status -> status.leader().isEmpty())) {
             problems.add(Finding.problem(
                     CLUSTER,

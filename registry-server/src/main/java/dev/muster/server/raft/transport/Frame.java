@@ -14,8 +14,6 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
  */
 public record Frame(FrameKind kind, ByteString bytes) {
 
-    /** A ping that asks for the health of the node. */
-    static final Frame HEALTH_PING = new Frame(FrameKind.REFUSAL, ByteString.copyFromUtf8("health"));
     /**
      * Parses the message. Its byte strings share the memory of the frame.
      *

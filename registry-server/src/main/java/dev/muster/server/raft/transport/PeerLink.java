@@ -29,6 +29,7 @@ public final class PeerLink implements Closeable {
     private @Nullable Socket socket;
     private @Nullable Connection connection;
     private boolean closed;
+    private boolean needsNewConnection;
 
     /** Creates a link that waits for each reply as long as {@code replyMillis}. */
     public PeerLink(InetSocketAddress address, PeerConnector connector, int connectMillis, int replyMillis) {
@@ -74,12 +75,12 @@ public final class PeerLink implements Closeable {
         throw new IOException("a reply of kind " + reply.kind() + " to a request of kind " + kind);
     }
 
-    /** Waits until the peer answers a ping. Every release answers it. Returns the health of the peer if the answer has it. */
-    public Optional<byte[]> ping() throws IOException {
+    /** Waits until the peer answers a ping. Every release answers it. Empty if the peer does not know the topic. */
+    public Optional<byte[]> ping(PingTopic topic, byte[] content) throws IOException {
         Connection current = connected();
         try {
             current.socket().setSoTimeout(replyMillis.getAsInt());
-            current.write(Frame.HEALTH_PING);
+            current.write(topic.frame(content));
             Frame reply = current.read();
             if (reply == null) {
                 throw new EOFException("the peer at " + address + " ended the connection");
@@ -110,7 +111,7 @@ public final class PeerLink implements Closeable {
             if (closed) {
                 throw new SocketException("the link is closed");
             }
-            Connection idle = connector.takeIdle(address);
+            Connection idle = needsNewConnection ? null : connector.takeIdle(address);
             if (idle != null) {
                 socket = idle.socket();
                 connection = idle;
@@ -146,6 +147,17 @@ public final class PeerLink implements Closeable {
         if (socket != null) {
             Connection.close(socket);
             socket = null;
+        }
+    }
+
+    /**
+     * Closes an open connection that delivers nothing. From now on this link takes no idle connection, which the same fault
+     * may have hit.
+     */
+    public synchronized void replace() {
+        needsNewConnection = true;
+        if (connection != null) {
+            hangUp();
         }
     }
 

@@ -6,7 +6,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,7 +14,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
@@ -42,15 +41,22 @@ public final class PeerServer implements Closeable {
         CompletableFuture<? extends MessageLite> handle(Frame request) throws IOException;
     }
 
+    /** Answers the pings of one topic. Must not block. */
+    @FunctionalInterface
+    public interface PingHandler {
+        /** Returns the content of the answer. An exception ends the connection. */
+        byte[] answer(byte[] content) throws IOException;
+    }
+
     private final InetSocketAddress listen;
     private final PeerSecurity security;
     private final Handler handler;
-    private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+    private final Set<AcceptedSocket> connections = ConcurrentHashMap.newKeySet();
+    private final Map<PingTopic, PingHandler> pings = new ConcurrentHashMap<>();
     /** Reuses threads, because each other node regularly tries a new connection. */
     private final ExecutorService readers = Executors.newCachedThreadPool(task -> thread("muster-peer", task));
 
     private volatile @Nullable ServerSocket socket;
-    private volatile @Nullable Supplier<byte[]> health;
     private volatile boolean closed;
 
     /** Creates a server; {@link #start} starts it. */
@@ -66,7 +72,7 @@ public final class PeerServer implements Closeable {
      * @throws java.net.BindException if the port is in use
      */
     public void start() throws IOException {
-        ServerSocket bound = new ServerSocket();
+        AcceptedSocket.Port bound = new AcceptedSocket.Port();
         try {
             bound.setReuseAddress(true);
             bound.bind(new InetSocketAddress(listen.getHostString(), listen.getPort()));
@@ -78,9 +84,19 @@ public final class PeerServer implements Closeable {
         thread("muster-peers", () -> accept(bound)).start();
     }
 
-    /** Adds the health of this node to the answers to pings from now on. The supplier must not block. */
-    public void answerPingsWith(Supplier<byte[]> currentHealth) {
-        health = currentHealth;
+    /** Answers the pings of this topic from now on. */
+    public void answerPings(PingTopic topic, PingHandler answers) {
+        pings.put(topic, answers);
+    }
+
+    /** Whether a request of another node waits for this node, and not for the network. */
+    public boolean isBusy() {
+        return connections.stream().anyMatch(AcceptedSocket::isBusy);
+    }
+
+    /** The received bytes of incomplete requests. The sum grows while a long request arrives. */
+    public long partialBytes() {
+        return connections.stream().mapToLong(AcceptedSocket::partialBytes).sum();
     }
 
     /** Returns the address at which this server listens. */
@@ -89,7 +105,7 @@ public final class PeerServer implements Closeable {
         return bound == null ? listen : new InetSocketAddress(bound.getInetAddress(), bound.getLocalPort());
     }
 
-    private void accept(ServerSocket bound) {
+    private void accept(AcceptedSocket.Port bound) {
         while (!closed) {
             try {
                 begin(bound.accept());
@@ -103,7 +119,7 @@ public final class PeerServer implements Closeable {
         }
     }
 
-    private void begin(Socket accepted) throws IOException {
+    private void begin(AcceptedSocket accepted) throws IOException {
         try {
             if (connections.size() >= MAX_CONNECTIONS) {
                 throw new IOException("there are " + MAX_CONNECTIONS + " connections already");
@@ -115,14 +131,22 @@ public final class PeerServer implements Closeable {
         }
     }
 
-    private void serve(Socket accepted) {
+    private void serve(AcceptedSocket accepted) {
         Thread.currentThread().setName("muster-peer-" + accepted.getPort());
         connections.add(accepted);
         try {
             if (!closed) {
                 Connection connection = Connection.accept(accepted, security);
+                accepted.beforeRequest();
                 for (Frame request = connection.read(); request != null; request = connection.read()) {
-                    answer(connection, request);
+                    if (request.kind() == FrameKind.REFUSAL) {
+                        accepted.onPing();
+                        answerPing(connection, request);
+                    } else {
+                        accepted.onRequest();
+                        answer(connection, request, accepted::onAnswered);
+                    }
+                    accepted.beforeRequest();
                 }
             }
         } catch (IOException e) {
@@ -133,19 +157,28 @@ public final class PeerServer implements Closeable {
         }
     }
 
-    private void answer(Connection connection, Frame request) throws IOException {
-        Supplier<byte[]> current = health;
-        if (current != null && request.kind() == FrameKind.REFUSAL && request.equals(Frame.HEALTH_PING)) {
-            connection.write(new Frame(FrameKind.HEALTH, ByteString.copyFrom(current.get())));
-            return;
+    private void answerPing(Connection connection, Frame ping) throws IOException {
+        for (Map.Entry<PingTopic, PingHandler> known : pings.entrySet()) {
+            if (known.getKey().matches(ping)) {
+                byte[] answer = known.getValue().answer(known.getKey().content(ping));
+                connection.write(new Frame(FrameKind.HEALTH, ByteString.copyFrom(answer)));
+                return;
+            }
         }
+        connection.refuse("this node has no answer to the ping");
+    }
+
+    private void answer(Connection connection, Frame request, Runnable onAnswered) {
         CompletableFuture<? extends MessageLite> reply;
         try {
             reply = handler.handle(request);
         } catch (IOException | RuntimeException e) {
             reply = CompletableFuture.failedFuture(e);
         }
-        var unused = reply.whenComplete((message, failure) -> write(connection, request.kind(), message, failure));
+        var unused = reply.whenComplete((message, failure) -> {
+            write(connection, request.kind(), message, failure);
+            onAnswered.run();
+        });
     }
 
     private static void write(

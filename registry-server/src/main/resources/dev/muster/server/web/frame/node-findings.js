@@ -128,12 +128,12 @@ const notReady = (node, status) => ({
 const degraded = (node, status) => ({
   level: 'warn',
   text: `${node} is degraded: ${status.grey}.`,
-  next: 'Programs prefer the other nodes. Check the disk and the load of its host.',
+  next: 'Programs prefer the other nodes. Check the disk, the load and the network of its host.',
 });
 
 /** @type {(node: string, port: {node: string, address: string}) => Finding} */
 const unreachable = (node, port) => ({
   level: 'warn',
   text: `${node} cannot reach ${port.node} at ${port.address}.`,
-  next: 'If this message stays, allow connections to this port between the two hosts.',
+  next: 'If this message stays, allow connections to this port between the two hosts, and check their MTU.',
 });

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports damaged log entries to the log of this node, and to the event log as soon as there is one. Thread-safe. */
-final class DamageReports implements Consumer<String> {
-    private static final Logger LOG = LoggerFactory.getLogger(DamageReports.class);
+/** Reports faults of the replica to the log of this node, and to the event log as soon as there is one. Thread-safe. */
+final class FaultReports implements Consumer<String> {
+    private static final Logger LOG = LoggerFactory.getLogger(FaultReports.class);
     private static final int MAX_PENDING = 20;
 
     private final List<String> pending = new ArrayList<>();

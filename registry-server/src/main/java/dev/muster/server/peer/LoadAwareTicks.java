@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.peer;
+
+import dev.muster.server.task.Platform;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Runs a check at an interval for as long as it has work, and tells it whether this node keeps up with its connections.
+ * The silence that an overloaded node observes, or causes, says nothing about the network. Thread-safe; the ticks run one
+ * after the other.
+ */
+final class LoadAwareTicks {
+    private static final Duration MAX_LAG = Duration.ofMillis(200);
+
+    /** The work of one tick. */
+    interface Check {
+        /** Returns whether a further tick is needed. */
+        boolean tick(boolean isOverloaded);
+    }
+
+    private final Platform platform;
+    private final Duration interval;
+    private final Check check;
+    private final AtomicBoolean isRunning = new AtomicBoolean();
+    private volatile boolean isWanted;
+
+    LoadAwareTicks(Platform platform, Duration interval, Check check) {
+        this.platform = platform;
+        this.interval = interval;
+        this.check = check;
+    }
+
+    /** Ensures that a tick follows. */
+    void start() {
+        // Each forwarded message comes here, and a read costs less than a write.
+        if (!isWanted) {
+            isWanted = true;
+        }
+        if (!isRunning.get() && isRunning.compareAndSet(false, true)) {
+            long due = platform.nanos() + interval.toNanos();
+            platform.scheduleBehindConnections(interval, () -> tick(due));
+        }
+    }
+
+    private void tick(long due) {
+        isWanted = false;
+        boolean hasWork;
+        try {
+            hasWork = check.tick(platform.nanos() - due > MAX_LAG.toNanos() || platform.hasWaitingConnections());
+        } finally {
+            isRunning.set(false);
+        }
+        if (hasWork || isWanted) {
+            start();
+        }
+    }
+}

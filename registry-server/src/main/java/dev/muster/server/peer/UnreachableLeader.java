@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.peer;
+
+import dev.muster.internal.v1.PortComplaint;
+import dev.muster.server.replica.Failures;
+import dev.muster.server.replica.Leadership;
+import dev.muster.server.replica.Peer;
+import dev.muster.server.replica.Replica;
+import dev.muster.server.replica.ReplicaListener;
+import dev.muster.server.replica.YieldBackoff;
+import dev.muster.server.task.Platform;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a leader yield if the members that reach its client port are no majority. The successor is a member whose own
+ * client port is known to answer. An overloaded leader stays, because its successor would get the same load.
+ *
+ * <p>Thread-safe; the fields without {@code volatile} are confined to the ticks, which run only after a complaint.
+ */
+public final class UnreachableLeader implements ReplicaListener {
+    private static final Logger LOG = LoggerFactory.getLogger(UnreachableLeader.class);
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    /** Followers repeat their complaints much more often. */
+    private static final Duration COMPLAINT_LASTS = Duration.ofSeconds(2);
+
+    /** The leader yields only for complaints that arrive when it has had this time to answer. */
+    private static final Duration TIME_TO_ANSWER = Duration.ofMillis(300);
+
+    /** The same time after an overload. */
+    private static final Duration TIME_TO_RECOVER = Duration.ofMillis(1500);
+
+    /** The members that answer are counted once in so many ticks. */
+    private static final int CENSUS_TICKS = 10;
+
+    /** A leader that has found no successor after so many ticks says so. */
+    private static final int REPORT_TICKS = 30;
+
+    private record Received(PortComplaint complaint, long nanos) {}
+
+    private final Replica replica;
+    private final Platform platform;
+    private final Consumer<String> reports;
+    private final ReachedMembers reached;
+    private final LoadAwareTicks ticks;
+    private final YieldBackoff backoff = new YieldBackoff();
+    private final Map<String, Received> complaints = new ConcurrentSkipListMap<>();
+
+    private volatile List<Peer> answering = List.of();
+    private volatile Optional<String> problem = Optional.empty();
+    private long ticksOfComplaints;
+    private long ticksOfProblem;
+    private long creditsFrom;
+
+    /** {@code reports} writes to the event log. The caller adds this object to the listeners of the replica. */
+    public UnreachableLeader(Replica replica, NodeConnector connector, Platform platform, Consumer<String> reports) {
+        this.replica = replica;
+        this.platform = platform;
+        this.reports = reports;
+        this.reached = new ReachedMembers(replica, new PortProbes(connector));
+        this.ticks = new LoadAwareTicks(platform, TICK, this::tick);
+    }
+
+    /** Names the links and the likely cause while no majority reaches this leader. */
+    public Optional<String> problem() {
+        return problem;
+    }
+
+    @Override
+    public void onPortComplaint(PortComplaint complaint) {
+        if (replica.leadership().leads()
+                && replica.members().stream().anyMatch(member -> member.node().equals(complaint.getNode()))) {
+            complaints.put(complaint.getNode(), new Received(complaint, platform.nanos()));
+            ticks.start();
+        }
+    }
+
+    private boolean tick(boolean isOverloaded) {
+        long now = platform.nanos();
+        Leadership leadership = replica.leadership();
+        complaints
+                .values()
+                .removeIf(each -> each.complaint().getTerm() != leadership.term()
+                        || now - each.nanos() > COMPLAINT_LASTS.toNanos());
+        if (complaints.isEmpty() || !leadership.leads()) {
+            problem = Optional.empty();
+            ticksOfComplaints = 0;
+            ticksOfProblem = 0;
+            return false;
+        }
+        if (ticksOfComplaints == 0) {
+            answering = replica.members();
+            creditsFrom = now + TIME_TO_ANSWER.toNanos();
+        }
+        if (isOverloaded) {
+            creditsFrom = now + TIME_TO_RECOVER.toNanos();
+        }
+        if (ticksOfComplaints++ % CENSUS_TICKS == 0) {
+            var unused = replica.answeringMembers().thenAccept(members -> answering = members);
+        }
+        problem = lacksMajority(any -> true) ? Optional.of(describe(leadership, isOverloaded)) : Optional.empty();
+        problem.ifPresent(text -> yieldIfPossible(text, now));
+        return true;
+    }
+
+    /** Whether the answering members without such a complaint are no majority. */
+    private boolean lacksMajority(Predicate<Received> counts) {
+        long reaching = answering.stream()
+                .filter(member -> Optional.ofNullable(complaints.get(member.node()))
+                        .filter(counts)
+                        .isEmpty())
+                .count();
+        return reaching <= replica.members().size() / 2;
+    }
+
+    private void yieldIfPossible(String text, long now) {
+        Set<String> reachable = new HashSet<>(reached.at(now));
+        complaints.values().forEach(each -> reachable.addAll(each.complaint().getReachedList()));
+        Optional<String> successor =
+                complaints.keySet().stream().filter(reachable::contains).findFirst();
+        if (successor.isPresent() && lacksMajority(each -> each.nanos() - creditsFrom >= 0) && backoff.tryYield(now)) {
+            reports.accept("LEADER_YIELDS: " + text);
+            var unused = replica.transferLeadership(successor.get()).whenComplete((done, failure) -> {
+                if (failure != null) {
+                    LOG.warn(
+                            "leadership transfer failed: {}",
+                            Failures.unwrap(failure).toString());
+                }
+            });
+        } else if (++ticksOfProblem == REPORT_TICKS) {
+            reports.accept("LEADER_STALLED: " + text + "; the leader stays for now, because "
+                    + (successor.isEmpty()
+                            ? "no other client port answers either"
+                            : "it is overloaded or has yielded recently"));
+        }
+    }
+
+    private String describe(Leadership leadership, boolean isOverloaded) {
+        return String.join(" and ", complaints.keySet()) + " cannot reach the leader " + replica.node() + " at "
+                + leadership.leaderAddress() + " (clients), although its Raft port answers; likely cause: "
+                + (isOverloaded ? "the leader is overloaded" : "a firewall blocks this port");
+    }
+}

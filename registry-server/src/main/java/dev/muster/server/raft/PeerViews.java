@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft;
+
+import dev.muster.internal.v1.PeerView;
+import dev.muster.internal.v1.PortComplaint;
+import dev.muster.server.raft.transport.PeerServer;
+import dev.muster.server.raft.transport.PingTopic;
+import dev.muster.server.replica.Peer;
+import dev.muster.server.replica.ReplicaListener;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+
+/** Exchanges with the other members what each of them observes of its leader and its links. Thread-safe. */
+record PeerViews(RaftServer.Division division, PeerServer port, MemberPings pings, MemberReplies members)
+        implements SilentLeader.Peers {
+
+    /** Answers the pings of the others from now on, and passes their complaints to the listener. */
+    void serve(SilentLeader silence, ReplicaListener listener) {
+        port.answerPings(PingTopic.VIEW, content -> own(silence).toByteArray());
+        port.answerPings(PingTopic.PORT_COMPLAINT, content -> {
+            listener.onPortComplaint(PortComplaint.parseFrom(content));
+            return new byte[0];
+        });
+    }
+
+    private PeerView own(SilentLeader silence) {
+        DivisionInfo info = division.getInfo();
+        long term = info.getCurrentTerm();
+        return PeerView.newBuilder()
+                .setTerm(term)
+                .setWithoutLeader(info.getLeaderId() == null || silence.hasGivenUp(term))
+                .setBusy(port.isBusy())
+                .setPartialBytes(port.partialBytes())
+                .addAllReached(pings.reached())
+                .build();
+    }
+
+    @Override
+    public List<Peer> others() {
+        return members.others();
+    }
+
+    @Override
+    public long partialBytes() {
+        return port.partialBytes();
+    }
+
+    @Override
+    public CompletableFuture<Optional<PeerView>> view(Peer member, Duration timeout) {
+        return pings.view(member, timeout);
+    }
+}
