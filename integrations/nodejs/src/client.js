@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import { randomUUID } from 'node:crypto';
 import { env } from 'node:process';
 import { checkKeys, checkNumber, checkTime } from './arguments.js';
 import { tlsSource, tokenSource } from './credentials.js';
@@ -107,8 +106,8 @@ export class Client {
   async nextNumbers(keyspace, count, options = {}) {
     checkKeys('options', options, ['signal']);
     checkNumber('count', count, 1, 2 ** 20);
-    const request = { body: { size: count }, key: randomUUID(), signal: options.signal };
-    const { body } = await this.#openTransport().call('POST', path`/v1/keyspaces/${keyspace}/next`, request);
+    const request = { body: { size: count }, signal: options.signal };
+    const { body } = await this.#openTransport().writeOnce(path`/v1/keyspaces/${keyspace}/next`, request);
     return { first: BigInt(body.first), last: BigInt(body.last) };
   }
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { randomUUID } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { MusterError, Retry, toMusterError } from './errors.js';
 import { Lane } from './lane.js';
@@ -14,6 +15,9 @@ const TRANSIENT = new Set(['UNAVAILABLE', 'UNKNOWN_OUTCOME', 'TOO_OLD', 'STALE_T
 
 /** From here on, the revision tells which of two restores of one day is the later one. */
 const CLOCK_REVISIONS = 1e10;
+
+/** The older its position, the sooner an automatic key counts as forgotten. */
+const POSITION_LIFETIME = 10_000;
 
 /**
  * A template tag that escapes the names in a path.
@@ -34,6 +38,7 @@ export class Transport {
   lanes = { calls: new Lane(8), views: new Lane(8), leases: new Lane(16), locks: new Lane(Infinity) };
   #epoch = { id: '', ordinal: 1, revision: 0 };
   #answeredAt = -Infinity;
+  #position = { text: '', seenAt: -Infinity };
   #token;
 
   /** @param {{ nodes: Node[], token: () => string | undefined, timeout: number, logger: Logger }} options */
@@ -94,6 +99,7 @@ export class Transport {
         if (response.status !== 200 || !answer.epochId) throw refusal(response, answer);
         this.checkEpoch(answer);
         this.#answeredAt = now();
+        this.#position = { text: `${answer.epochId}:${answer.revision}`, seenAt: sentAt };
         return { body: answer, sentAt };
       } catch (failure) {
         signal?.throwIfAborted();
@@ -116,6 +122,24 @@ export class Transport {
     if (!key || !uncertain) throw error;
     const message = `${method} ${path} may be executed, now or later: ${error.message}`;
     throw new MusterError('UNKNOWN_OUTCOME', message, { cause: error });
+  }
+
+  /**
+   * Posts with an automatic key if a recent answer has shown a position, and otherwise with an ordinary key.
+   * @param {string} path
+   * @param {{ body: Json, signal?: AbortSignal }} options
+   */
+  async writeOnce(path, options) {
+    const deadline = now() + this.timeout;
+    if (now() - this.#position.seenAt < POSITION_LIFETIME) {
+      try {
+        return await this.call('POST', path, { ...options, key: `muster-auto:${this.#position.text}:${randomUUID()}` });
+      } catch (error) {
+        // After an uncertain attempt, the code is UNKNOWN_OUTCOME.
+        if (!(error instanceof MusterError) || error.code !== 'NOT_RETAINED') throw error;
+      }
+    }
+    return this.call('POST', path, { ...options, key: randomUUID(), timeout: deadline - now() });
   }
 
   /**

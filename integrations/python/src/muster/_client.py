@@ -7,7 +7,6 @@ import os
 import threading
 from collections.abc import Iterable, Mapping
 from typing import Callable, TypeVar
-from uuid import uuid4
 from weakref import WeakSet
 
 from ._credentials import Reloading, StrPath, load_tls, token_source
@@ -154,7 +153,7 @@ class Client:
     def next_numbers(self, keyspace: str, count: int) -> range:
         """Take consecutive numbers with one write. After `UnknownOutcomeError` the keyspace may have a gap."""
         self._check_open()
-        answer = self._transport.call("POST", path("keyspaces", keyspace, "next"), {"size": count}, key=str(uuid4()))
+        answer = self._transport.write_once(path("keyspaces", keyspace, "next"), {"size": count})
         return range(int(answer.body["first"]), int(answer.body["last"]) + 1)
 
     def close(self) -> None:

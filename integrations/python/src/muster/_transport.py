@@ -13,6 +13,7 @@ from http.client import HTTPConnection, HTTPException, HTTPResponse
 from time import monotonic
 from typing import Any, Callable, NamedTuple
 from urllib.parse import quote, urlencode
+from uuid import uuid4
 
 from ._errors import MusterError, UnavailableError, UnknownOutcomeError
 from ._flag import Flag
@@ -25,6 +26,7 @@ Json = dict[str, Any]
 
 TRANSIENT = {"UNAVAILABLE", "UNKNOWN_OUTCOME", "TOO_OLD", "STALE_TERM", "REQUEST_TIMEOUT"}
 CLOCK_REVISIONS = 10**10  # From here on, the revision tells which of two restores of one day is the later one.
+POSITION_LIFETIME = 10  # The older its position, the sooner an automatic key counts as forgotten.
 
 
 class Answer(NamedTuple):
@@ -67,6 +69,7 @@ class Transport:
         self.last_failure = "no answer yet"
         self._token = token
         self._epoch = "", (1, 0)
+        self._position = "", -math.inf
         self._answered_at = monotonic()
         self.reset_lanes()
 
@@ -112,6 +115,7 @@ class Transport:
                 try:
                     answer = self._ask(node, method, target, body, headers, min(wait + limit, deadline - now))
                     self._answered_at = monotonic()
+                    self._position = f"{answer['epochId']}:{answer['revision']}", now
                     return Answer(answer, now)
                 except MusterError as refusal:
                     error = refusal
@@ -126,6 +130,18 @@ class Transport:
         if key and uncertain:
             raise UnknownOutcomeError(f"{method} {target} may be executed, now or later: {error}") from error
         raise error
+
+    def write_once(self, target: str, body: Json) -> Answer:
+        """Post with an automatic key if a recent answer has shown a position, and otherwise with an ordinary key."""
+        position, seen_at = self._position
+        deadline = monotonic() + self.timeout
+        if monotonic() - seen_at < POSITION_LIFETIME:
+            try:
+                return self.call("POST", target, body, key=f"muster-auto:{position}:{uuid4()}")
+            except MusterError as error:
+                if error.code != "NOT_RETAINED":  # After an uncertain attempt, the code is UNKNOWN_OUTCOME.
+                    raise
+        return self.call("POST", target, body, key=str(uuid4()), timeout=deadline - monotonic())
 
     def stream(
         self, node: Node, target: str, last_id: str, patience: float, silence: float, on_open: Callable[[], None]

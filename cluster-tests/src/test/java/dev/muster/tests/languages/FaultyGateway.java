@@ -31,6 +31,7 @@ final class FaultyGateway implements AutoCloseable {
     private final Map<String, Integer> attempts = new ConcurrentHashMap<>();
     private final String node;
     private volatile IntUnaryOperator statusOfAttempt = attempt -> 0;
+    private volatile int firstRefusedAttempt = Integer.MAX_VALUE;
 
     FaultyGateway(TestNode node) throws IOException {
         this.node = "http://127.0.0.1:" + Drivers.httpPort(node);
@@ -49,6 +50,11 @@ final class FaultyGateway implements AutoCloseable {
     void answer(IntUnaryOperator status) {
         attempts.clear();
         statusOfAttempt = status;
+    }
+
+    /** From this attempt on, automatic keys reach the node with another epoch, as after a restore. */
+    void refuseAutomaticKeysFrom(int attempt) {
+        firstRefusedAttempt = attempt;
     }
 
     int mostAttempts() {
@@ -79,7 +85,10 @@ final class FaultyGateway implements AutoCloseable {
                 .method(
                         exchange.getRequestMethod(),
                         BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
-        exchange.getRequestHeaders().getOrDefault(KEY, List.of()).forEach(key -> request.header(KEY, key));
+        boolean isRefused = attempts.getOrDefault(path, 0) >= firstRefusedAttempt;
+        for (String key : exchange.getRequestHeaders().getOrDefault(KEY, List.of())) {
+            request.header(KEY, isRefused ? key.replaceFirst(":[0-9a-f]{16}:", ":0000000000000000:") : key);
+        }
         return client.sendAsync(request.build(), BodyHandlers.ofByteArray()).join();
     }
 

@@ -299,6 +299,23 @@ final class ScenariosTest {
         assertThat(numbers).hasSize(60).doesNotHaveDuplicates();
     }
 
+    @Test
+    void forgottenKeyIsReplacedUnlessAnAttemptMayHaveBeenExecuted() throws IOException {
+        FaultyGateway gateway = cluster.closedWithCluster(new FaultyGateway(cluster.node(1)));
+        Drivers clients = Drivers.start(cluster, OVER_HTTP, Map.of("MUSTER_HTTP_ENDPOINTS", gateway.url()));
+        OVER_HTTP.forEach(language -> operator.keyspaces().create(KeyspaceSpec.of(language)));
+        long first = Collections.max(clients.numbers("number @").values());
+        gateway.refuseAutomaticKeysFrom(1);
+        clients.expect("number @", String.valueOf(first + 1));
+
+        gateway.refuseAutomaticKeysFrom(2);
+        gateway.answer(attempt -> attempt == 1 ? 504 : 0);
+        clients.expect("number @", "UNKNOWN_OUTCOME");
+
+        gateway.answer(attempt -> 0);
+        clients.expect("number @", String.valueOf(first + 3));
+    }
+
     /** The client for Java does not use HTTP. */
     @Test
     void errorsOfAProxyRepeatNoWriteAndHideNoOutcome() throws IOException {
