@@ -2,6 +2,7 @@
 package dev.muster.tls;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -26,10 +27,13 @@ public final class CertificateExpiry {
         return expiry.isAfter(now.plus(SOON)) ? Optional.empty() : Optional.of(text(owner, expiry, now));
     }
 
-    /** Returns what is wrong with the certificate in the files of this program if it has expired. */
+    /**
+     * Returns what is wrong with the certificate in the files of this program if it has expired. Ignores a pipe, because a
+     * second read would block.
+     */
     public static Optional<String> problem(TlsFiles files, Instant now) {
         try {
-            return files.certificate().isEmpty()
+            return files.certificate().filter(Files::isRegularFile).isEmpty()
                     ? Optional.empty()
                     : Optional.of(first(
                                     PemFile.readCertificates(files.certificate().get())))

@@ -239,6 +239,7 @@ public final class FakeMuster implements MusterClient {
                 pieces.forEach(piece -> follower.frame(FakeCluster.POSITION, piece));
                 whileSilent.run();
                 follower.away(refused(MusterException.Reason.UNAVAILABLE, "nobody is there"));
+                follower.away(refused(MusterException.Reason.UNAVAILABLE, "nor at the next node"));
             }
         };
     }

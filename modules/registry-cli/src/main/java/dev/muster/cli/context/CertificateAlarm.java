@@ -5,12 +5,13 @@ import dev.muster.tls.CertificateExpiry;
 import dev.muster.tls.TlsFiles;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Says so when the certificate of a running command expires. The nodes then only close its connections, which looks like
@@ -20,15 +21,19 @@ final class CertificateAlarm implements Runnable {
     /** Shorter than the time in which a command loses a lock or a registration with the default ttl. */
     private static final Duration INTERVAL = Duration.ofSeconds(3);
 
-    private final Supplier<Optional<String>> problem;
+    private final Function<Instant, Optional<String>> problemAt;
+    private final InstantSource clock;
     private final Consumer<String> warn;
     private final Executor later;
 
     /** A command that starts with an expired certificate reports that itself. */
-    private boolean wasValid;
+    private Instant lastCheck;
 
-    CertificateAlarm(Supplier<Optional<String>> problem, Consumer<String> warn, Executor later) {
-        this.problem = problem;
+    CertificateAlarm(
+            Function<Instant, Optional<String>> problemAt, InstantSource clock, Consumer<String> warn, Executor later) {
+        this.problemAt = problemAt;
+        this.clock = clock;
+        this.lastCheck = clock.instant();
         this.warn = warn;
         this.later = later;
     }
@@ -36,16 +41,18 @@ final class CertificateAlarm implements Runnable {
     /** Watches the files on a daemon thread, until the process ends. A short command never reads them for this. */
     static void start(TlsFiles files, Consumer<String> warn) {
         Executor later = CompletableFuture.delayedExecutor(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        later.execute(new CertificateAlarm(() -> CertificateExpiry.problem(files, Instant.now()), warn, later));
+        later.execute(new CertificateAlarm(
+                time -> CertificateExpiry.problem(files, time), InstantSource.system(), warn, later));
     }
 
     @Override
     public void run() {
-        Optional<String> found = problem.get();
-        if (wasValid) {
-            found.ifPresent(warn);
-        }
-        wasValid = found.isEmpty();
+        Instant now = clock.instant();
+        problemAt
+                .apply(now)
+                .filter(problem -> problemAt.apply(lastCheck).isEmpty())
+                .ifPresent(warn);
+        lastCheck = now;
         later.execute(this);
     }
 }

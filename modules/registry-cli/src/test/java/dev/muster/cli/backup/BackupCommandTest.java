@@ -209,7 +209,9 @@ final class BackupCommandTest {
 
         assertThat(first.exitCode()).isZero();
         assertThat(first.data()).isEqualTo("1\t811\n");
-        assertThat(first.talk()).contains("stale: revision 1 is durable", "nobody is there");
+        assertThat(first.talk())
+                .containsOnlyOnce("stale: revision 1 is durable")
+                .contains("nobody is there");
         assertThat(shell.muster.asked)
                 .filteredOn(String.class::isInstance)
                 .containsExactly("follow from 0", "follow from 4");

@@ -24,6 +24,9 @@ import java.util.function.Consumer;
  */
 public final class BackupFolderWriter implements Backups.Follower {
     private static final Duration PRINT_INTERVAL = Duration.ofSeconds(1);
+
+    /** While no node answers, several attempts fail in each second. */
+    private static final Duration STALE_LINE_INTERVAL = Duration.ofSeconds(30);
     /**
      * The progress of the folder.
      *
@@ -40,6 +43,7 @@ public final class BackupFolderWriter implements Backups.Follower {
     private final Consumer<Lag> progress;
     private Lag printed = new Lag(-1, 0);
     private Deadline nextPrint;
+    private Deadline nextStaleLine;
     private boolean stopped;
 
     private BackupFolderWriter(
@@ -56,6 +60,7 @@ public final class BackupFolderWriter implements Backups.Follower {
         this.contacts = contacts;
         this.progress = progress;
         this.nextPrint = context.deadline(Duration.ZERO);
+        this.nextStaleLine = context.deadline(Duration.ZERO);
     }
 
     /**
@@ -115,6 +120,7 @@ public final class BackupFolderWriter implements Backups.Follower {
             nextPrint = context.deadline(PRINT_INTERVAL);
             printed = lag;
             progress.accept(lag);
+            nextStaleLine = context.deadline(Duration.ZERO);
         }
         return true;
     }
@@ -124,8 +130,11 @@ public final class BackupFolderWriter implements Backups.Follower {
         if (stopped) {
             return false;
         }
-        context.log("stale: revision " + Long.toUnsignedString(folder.revision())
-                + " is durable, and no node sends newer revisions: " + failure.detail());
+        if (nextStaleLine.isExpired()) {
+            nextStaleLine = context.deadline(STALE_LINE_INTERVAL);
+            context.log("stale: revision " + Long.toUnsignedString(folder.revision())
+                    + " is durable, and no node sends newer revisions: " + failure.detail());
+        }
         return true;
     }
 }
