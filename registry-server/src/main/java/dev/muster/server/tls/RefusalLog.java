@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs why a port has refused handshakes or closed connections. Each of the two gets at most one line in
+ * Logs why handshakes at a port have failed, or why it has closed connections. Each kind gets at most one line in
  * {@link #INTERVAL}, whatever the number of clients. Thread-safe.
  */
 final class RefusalLog {
@@ -31,12 +31,18 @@ final class RefusalLog {
     /** The other side chooses the names in its certificate. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
 
+    /** How the JDK and BoringSSL report an alert of the other side. Neither has a public type for that. */
+    private static final Pattern RECEIVED_ALERT = Pattern.compile("Received fatal alert: |:(SSLV3|TLSV1)_ALERT_");
+
     private final String port;
     private final LongSupplier nanos;
     private final Consumer<String> events;
     private final MessageThrottle eventThrottle;
-    private final Line refusals = new Line("refused the TLS handshake of");
-    private final Line expiries = new Line("closed its connection with");
+    private final Line refusals = new Line(LOG::warn, "refused the TLS handshake of");
+    private final Line alerts = new Line(LOG::warn, "been refused in the TLS handshake by");
+
+    /** Also follows a timely renewal. After a missed renewal, the next handshake causes a warning. */
+    private final Line expiries = new Line(LOG::info, "closed its connection with");
 
     /** {@code port} is the name of the port, and {@code nanos} is a monotonic clock. */
     RefusalLog(String port, LongSupplier nanos) {
@@ -54,7 +60,10 @@ final class RefusalLog {
     /** Ignores a connection that has merely ended, as that of a port check does. */
     void onHandshakeFailure(@Nullable SocketAddress peer, Throwable failure) {
         Throwable cause = Throwables.getRootCause(failure);
-        if (!(cause instanceof IOException) || cause instanceof SSLException) {
+        if (cause instanceof SSLException
+                && RECEIVED_ALERT.matcher(String.valueOf(cause.getMessage())).find()) {
+            alerts.log(peer, cause.getMessage() + "; check that the peer trusts the certificate of this node");
+        } else if (!(cause instanceof IOException) || cause instanceof SSLException) {
             // Netty appends the received bytes to this message, and they may contain a token.
             refusals.log(
                     peer,
@@ -82,12 +91,14 @@ final class RefusalLog {
     }
 
     private final class Line {
+        private final Consumer<String> logger;
         private final String action;
         private boolean isLogged;
         private long loggedAt;
         private long omitted;
 
-        Line(String action) {
+        Line(Consumer<String> logger, String action) {
+            this.logger = logger;
             this.action = action;
         }
 
@@ -97,13 +108,8 @@ final class RefusalLog {
                 omitted++;
                 return;
             }
-            LOG.warn(
-                    "the {} port has {} {}: {}{}",
-                    port,
-                    action,
-                    address(peer),
-                    printable(reason),
-                    omitted == 0 ? "" : " (" + omitted + " more since the last such line)");
+            logger.accept("the " + port + " port has " + action + " " + address(peer) + ": " + printable(reason)
+                    + (omitted == 0 ? "" : " (" + omitted + " more since the last such line)"));
             isLogged = true;
             loggedAt = now;
             omitted = 0;

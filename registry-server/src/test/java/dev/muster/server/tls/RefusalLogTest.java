@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RefusalLogTest {
     @Test
@@ -25,6 +27,24 @@ final class RefusalLogTest {
         refusals.onHandshakeFailure(peer, new SSLException(new CertificateExpiredException("second")));
 
         assertThat(events).containsExactly("has refused a client at alpha: first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Received fatal alert: certificate_unknown",
+                "error:10000418:SSL routines:OPENSSL_internal:TLSV1_ALERT_UNKNOWN_CA"
+            })
+    void alertOfThePeerIsNoRefusalOfThisNode(String message) {
+        try (CapturedLog log = new CapturedLog()) {
+            new RefusalLog("alerted", () -> 0)
+                    .onHandshakeFailure(InetSocketAddress.createUnresolved("alpha", 1), new SSLException(message));
+
+            assertThat(log.containing("the alerted port"))
+                    .singleElement()
+                    .asString()
+                    .contains("has been refused in the TLS handshake by alpha: " + message);
+        }
     }
 
     @Test
