@@ -76,7 +76,9 @@ final class ReplicaWatchdog {
     private void checkQuorum(long unconfirmedNanos) {
         quorumContact.retryRound();
         if (unconfirmedNanos > timeouts.max().toNanos()) {
-            LOG.warn("no majority has answered for {}; this node steps down as leader", timeouts.max());
+            LOG.warn(
+                    "no majority has answered for {} ms; this node steps down as leader",
+                    timeouts.max().toMillis());
             stepDown.run();
         }
     }
