@@ -18,20 +18,25 @@ eureka=$PWD/benchmarks/eureka/target
 # The nodes must run with the default options of the launcher.
 unset "${!MUSTER_@}" JDK_JAVA_OPTIONS JAVA_TOOL_OPTIONS
 
-echo "Building" >&2
-./mvnw --quiet -Pbenchmarks -DskipTests --projects benchmarks/suite,benchmarks/eureka --also-make package >&2
+if ! has --no-build; then
+  echo "Building" >&2
+  ./mvnw --quiet -Pbenchmarks -DskipTests --projects benchmarks/suite,benchmarks/eureka --also-make package >&2
+fi
 distributions=("$PWD"/deploy/target/muster-*/)
 if has --previous && [[ ${BENCH_PREVIOUS:-} ]]; then
   if [[ ! -x $BENCH_PREVIOUS/bin/muster ]]; then
     echo "BENCH_PREVIOUS: $BENCH_PREVIOUS (expected: the absolute path of a distribution, with bin/muster)" >&2
     exit 3
   fi
-  # A copy, because the archive is written into the distribution.
-  previous=$folder/previous
-  rm -rf "$previous"
-  mkdir -p "$previous"
-  cp -R "$BENCH_PREVIOUS"/{bin,conf,lib} "$previous"
-  chmod -R u+w "$previous"
+  previous=$BENCH_PREVIOUS
+  if ! has --no-build; then
+    # A copy, because the archive is written into the distribution.
+    previous=$folder/previous
+    rm -rf "$previous"
+    mkdir -p "$previous"
+    cp -R "$BENCH_PREVIOUS"/{bin,conf,lib} "$previous"
+    chmod -R u+w "$previous"
+  fi
   distributions+=("$previous/")
 elif has --previous; then
   echo "Building the previous release, unless it exists already" >&2
@@ -48,15 +53,21 @@ export JAVA_HOME
 builds=
 for distribution in "${distributions[@]}"; do
   builds+="$(cat "$distribution"lib/registry-* | cksum) "
-  if [[ $JAVA_HOME ]] && ! has --smoke && ! has --dry-run && ! has --works && ! has --charts; then
+  if [[ $JAVA_HOME ]] && ! has --no-build && ! has --smoke && ! has --dry-run && ! has --works && ! has --charts; then
     echo "Creating the archive of $distribution" >&2
     "${distribution}bin/muster" archive >/dev/null
   fi
 done
 
+java=("${JAVA_HOME:?no JDK found; set JAVA_HOME to the folder of a JDK}/bin/java")
+if has --lost-host; then
+  # The rules that drop packets must not reach the network of the machine.
+  java=(unshare --net sh -c 'ip link set lo up && exec "$@"' sh "${java[@]}" -Dbench.own-network=true)
+fi
+
 # Huge pages reduce the work of the kernel for the memory of the load generator, which shares the processors with the
 # servers.
-exec "${JAVA_HOME:?no JDK found; set JAVA_HOME to the folder of a JDK}/bin/java" -Xmx4g -Xmn200m -XX:+UseParallelGC \
+exec "${java[@]}" -Xmx4g -Xmn200m -XX:+UseParallelGC \
   -XX:+UseTransparentHugePages \
   -Dbench.folder="$folder/run" -Dbench.heap="${BENCH_HEAP:-2g}" -Dbench.builds="$builds" \
   -Dmuster.launcher="${distributions[0]}bin/muster" ${previous:+-Dprevious.launcher="$previous/bin/muster"} \

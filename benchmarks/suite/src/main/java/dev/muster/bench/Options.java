@@ -2,6 +2,7 @@
 package dev.muster.bench;
 
 import dev.muster.bench.workload.FleetRows;
+import dev.muster.bench.workload.LostHostSuite;
 import dev.muster.bench.workload.Scale;
 import dev.muster.bench.workload.Suite;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ record Options(
         Path folder) {
     private static final String USAGE = """
             usage: compare.sh [--fleet] [--quick] [--smoke] [--warm-up S] [--rounds N] [--faults N] [--clients N]
-                              [--only WORK] [--system NAME] [--previous] [--dry-run]
+                              [--only WORK] [--system NAME] [--previous] [--lost-host] [--no-build] [--dry-run]
 
               --fleet        the workloads that fleets feel, on one cluster for each system, with a table of ratios
               --quick        two rounds, 10 seconds of warm-up, and three workloads unless --only selects others: less
@@ -36,6 +37,8 @@ record Options(
               --only WORK    only the workload with this name, or all whose names contain it; can be repeated
               --system NAME  only this system; can be repeated
               --previous     also the previous release of Muster, built from the git history or taken from BENCH_PREVIOUS
+              --lost-host    selects the loss of the leader's host, and runs in a network namespace; needs root and nft
+              --no-build     uses the benchmark, the distributions and their AOT caches as they are
               --dry-run      only prints how long the run would take
               --works        prints the names of all workloads
               --charts FILE  only draws the charts of this results file again
@@ -72,6 +75,10 @@ record Options(
                 case "--only" -> workloads.add(value(word, words));
                 case "--system" -> systems.add(value(word, words));
                 case "--previous" -> previous = true;
+                case "--lost-host" -> workloads.add(LostHostSuite.WORKLOAD);
+                case "--no-build" -> {
+                    // Only for compare.sh.
+                }
                 case "--dry-run" -> dryRun = true;
                 case "--charts" -> charts = Path.of(value(word, words));
                 case "--works" -> {

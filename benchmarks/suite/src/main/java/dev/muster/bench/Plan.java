@@ -41,6 +41,10 @@ record Plan(List<Step> steps) {
                 .forEach(kind -> System.err.println(kind.title() + " is left out: " + kind.missing()));
         List<Step> steps = new ArrayList<>();
         for (Suite suite : suites) {
+            if (suite.missing() != null) {
+                System.err.println(String.join("; ", suite.workloads()) + " is left out: " + suite.missing());
+                continue;
+            }
             List<Cluster.Kind> kinds =
                     kinds(suite, options).filter(kind -> kind.missing() == null).toList();
             for (int round = 1; round <= options.scale().rounds(); round++) {

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -130,9 +131,18 @@ public final class EtcdCluster implements Cluster {
 
     @Override
     public Clients.Factory fleet() {
-        return new JetcdClients.Factory(Ports.nodes().stream()
+        return new JetcdClients.Factory(urls());
+    }
+
+    private static List<String> urls() {
+        return Ports.nodes().stream()
                 .map(node -> "http://127.0.0.1:" + port(node))
-                .toList());
+                .toList();
+    }
+
+    @Override
+    public Optional<RetryingWriter> usualWriter() {
+        return Optional.of(new JetcdWriter(urls()));
     }
 
     @Override

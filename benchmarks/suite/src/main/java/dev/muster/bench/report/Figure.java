@@ -27,6 +27,8 @@ public enum Figure {
     LONGEST_MILLIS("longest ms", Better.LOWER),
     /** The longest time between two consecutive acknowledged writes around a fault or a snapshot. */
     GAP_MILLIS("gap ms", Better.LOWER),
+    /** The same with the best writer that the benchmark has for the system. */
+    BEST_GAP_MILLIS("best gap ms", Better.LOWER),
     /** The total time. */
     SECONDS("seconds", Better.LOWER),
     /** The total time of the first run, in which the servers are not warm. */

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,11 @@ public interface Cluster extends AutoCloseable {
 
     /** Creates a client that continues after the failure of a node. */
     RetryingWriter writer() throws Exception;
+
+    /** Creates a writer with the usual Java client of the system. Empty if {@link #writer} already uses that client. */
+    default Optional<RetryingWriter> usualWriter() {
+        return Optional.empty();
+    }
 
     /** Creates watches at this node. */
     Watches watches(int node) throws Exception;

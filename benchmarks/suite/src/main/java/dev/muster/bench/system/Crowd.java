@@ -93,6 +93,15 @@ public final class Crowd implements AutoCloseable {
         return processes;
     }
 
+    /** The open sockets of all clients. */
+    public long sockets() throws IOException {
+        long sockets = 0;
+        for (Node process : processes()) {
+            sockets += process.sockets();
+        }
+        return sockets;
+    }
+
     /** Makes all clients start a write at once. */
     public void startWrites() throws IOException {
         order(CrowdMember.Order.SUDDEN);

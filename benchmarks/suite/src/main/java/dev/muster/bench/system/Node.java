@@ -72,6 +72,10 @@ public final class Node {
         return name;
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     /** Whether the process exists. Also true while it is paused. */
     public boolean isAlive() {
         return process.isAlive();

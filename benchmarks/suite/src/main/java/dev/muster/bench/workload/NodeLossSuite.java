@@ -106,14 +106,10 @@ final class NodeLossSuite implements Suite {
         }
         CpuUsage afterwards = CpuUsage.start(cluster, crowd);
         TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos());
-        double sockets = 0;
-        for (Node process : crowd.processes()) {
-            sockets += (double) process.sockets();
-        }
         return Figures.of(Figure.SECONDS, seconds)
                 .and(Figure.SERVER_SECONDS, serverSeconds)
                 .and(Figure.SERVER_CPU_PER_MINUTE, afterwards.serversPerMinute())
-                .and(Figure.CONNECTIONS, sockets / count)
+                .and(Figure.CONNECTIONS, (double) crowd.sockets() / count)
                 .and(Figure.ENDED_LEASES, (double) (cluster.expiredSessions() + crowd.lostLeases() - expiredBefore))
                 .and(Figure.FAILURES, failures)
                 .profile(profiles.toString());

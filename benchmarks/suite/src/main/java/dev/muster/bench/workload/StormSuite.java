@@ -124,6 +124,7 @@ final class StormSuite implements Suite {
                 workloads().get(0),
                 figures.and(Figure.ENDED_LEASES, (double) ended)
                         .and(Figure.LEADER_CHANGES, (double) changes)
+                        .and(Figure.CONNECTIONS, (double) crowd.sockets() / count)
                         .and(Figure.FAILURES, failures));
         if (trial.kind().equals(MusterCluster.KIND) && (ended != 0 || changes != 0)) {
             throw new IllegalStateException(ended + " leases ended and the leader changed " + changes

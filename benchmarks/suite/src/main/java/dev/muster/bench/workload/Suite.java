@@ -5,6 +5,7 @@ import dev.muster.bench.system.Cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group of workloads that share a cluster. Each round has a new cluster. Workloads that would influence each other
@@ -28,7 +29,7 @@ public interface Suite {
                                 StormSuite.besideBusyLoop(scale.clients().storming()),
                                 new ConnectedSuite(scale.clients().connected())),
                         DisconnectSuite.all(scale),
-                        List.of(FailoverSuite.kills(), FailoverSuite.pauses()),
+                        List.of(FailoverSuite.kills(), FailoverSuite.pauses(), new LostHostSuite()),
                         WatchSuite.all(scale),
                         List.of(new NodeDelaySuite()),
                         LeaseSuite.all(scale),
@@ -51,6 +52,11 @@ public interface Suite {
 
     /** The systems that support these workloads. */
     List<Cluster.Kind> kinds();
+
+    /** Null if this run can measure the workloads, otherwise the reason why not. */
+    default @Nullable String missing() {
+        return null;
+    }
 
     /** Estimates the duration of all workloads for one system in one round, without start and end of the cluster. */
     Duration length(Scale scale);
