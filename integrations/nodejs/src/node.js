@@ -21,11 +21,18 @@ import { now } from './time.js';
 /** The events of a socket that connects. Each needs a turn of the event loop. */
 const STEPS = ['lookup', 'connectionAttempt', 'connect', 'secureConnect'];
 
+const MAX_EXTRA_TIME = 4000;
+
 /** An address of the registry with its idle connections. */
 export class Node {
   failedAt = -Infinity;
   /** Then the address is right, whatever fails later. */
   hasAnswered = false;
+  /**
+   * For each attempt, while TLS handshakes time out. A node also works on those that clients have given up, so their
+   * repetitions alone can keep it too busy to complete any.
+   */
+  extraTime = 0;
   #prefix;
   #tls;
   #agent;
@@ -65,6 +72,8 @@ export class Node {
     const abort = () => request.destroy();
     const watchdog = new Watchdog(() => {
       expired = true;
+      const inHandshake = !connected && request.socket?.connecting === false;
+      if (inHandshake) this.extraTime = Math.min(MAX_EXTRA_TIME, Math.max(this.extraTime, patience));
       abort();
     });
     watchdog.expect(patience);
@@ -101,6 +110,10 @@ export class Node {
       });
       request.end(body);
     });
+  }
+
+  served() {
+    this.extraTime /= 2;
   }
 
   fail() {

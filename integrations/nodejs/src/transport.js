@@ -92,12 +92,14 @@ export class Transport {
       const node = this.choose();
       const sentAt = now();
       try {
-        const response = await this.#send(node, { ...request, patience: Math.min(wait + limit, deadline - sentAt) });
+        const allowed = Math.min(wait + limit + node.extraTime, deadline - sentAt);
+        const response = await this.#send(node, { ...request, patience: allowed });
         const answer = await readJson(response);
         node.hasAnswered ||= Boolean(answer.epochId);
         if (response.status === 401) node.disconnect(); // A new connection may have a renewed certificate.
         if (response.status !== 200 || !answer.epochId) throw refusal(response, answer);
         this.checkEpoch(answer);
+        node.served();
         this.#answeredAt = now();
         this.#position = { text: `${answer.epochId}:${answer.revision}`, seenAt: sentAt };
         return { body: answer, sentAt };
@@ -152,9 +154,11 @@ export class Transport {
    */
   async *stream(node, lastId, request, onOpen) {
     const headers = { accept: 'text/event-stream', 'last-event-id': lastId };
-    const response = await this.#send(node, { ...request, method: 'GET', headers });
+    const patience = request.patience + node.extraTime;
+    const response = await this.#send(node, { ...request, method: 'GET', headers, patience });
     if (response.status !== 200) throw refusal(response, await readJson(response));
     node.hasAnswered = true;
+    node.served();
     onOpen();
     let rest = '';
     for await (const chunk of response.chunks) {

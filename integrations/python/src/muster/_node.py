@@ -17,6 +17,7 @@ from ._runtime import same_process, scheduler
 
 MAX_IDLE_CONNECTIONS = 32
 MAX_IDLE_TIME = 30.0
+MAX_EXTRA_TIME = 4.0
 
 
 class Node:
@@ -31,6 +32,9 @@ class Node:
         self.failed_at = -math.inf
         self.has_port = parts.port is not None
         self.has_answered = False  # Then the address is right, whatever fails later.
+        # For each attempt, while TLS handshakes time out. A node also works on those that clients have given up, so
+        # their repetitions alone can keep it too busy to complete any.
+        self.extra_time = 0.0
         self._tls = tls if parts.scheme == "https" else None
         self._host = parts.hostname.encode("idna").decode()
         self._port = parts.port or (443 if self._tls else 80)
@@ -48,7 +52,11 @@ class Node:
             sock = self._dial(timeout)
             sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if self._tls:
-                sock = self._tls().wrap_socket(sock, server_hostname=self._host)
+                try:
+                    sock = self._tls().wrap_socket(sock, server_hostname=self._host)
+                except socket.timeout:
+                    self.extra_time = min(MAX_EXTRA_TIME, max(self.extra_time, timeout))
+                    raise
         self._connections.add(connection := Connection(self._host, self._port, sock))
         return connection
 
@@ -58,6 +66,9 @@ class Node:
             idle.append((connection, monotonic()))
         else:
             connection.close()
+
+    def served(self) -> None:
+        self.extra_time /= 2
 
     def fail(self) -> None:
         self.failed_at = monotonic()

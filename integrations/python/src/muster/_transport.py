@@ -113,7 +113,9 @@ class Transport:
                 if not admitted or now >= deadline or stop.is_set():
                     break
                 try:
-                    answer = self._ask(node, method, target, body, headers, min(wait + limit, deadline - now))
+                    allowed = min(wait + limit + node.extra_time, deadline - now)
+                    answer = self._ask(node, method, target, body, headers, allowed)
+                    node.served()
                     self._answered_at = monotonic()
                     self._position = f"{answer['epochId']}:{answer['revision']}", now
                     return Answer(answer, now)
@@ -149,12 +151,13 @@ class Transport:
         """Yield the fields of each server-sent event. A comment is the field with the empty name."""
         headers = {"Accept": "text/event-stream", "Last-Event-ID": last_id}
         try:
-            with same_process(), closing(node.connect(patience)) as connection:
+            with same_process(), closing(node.connect(patience + node.extra_time)) as connection:
                 sock = connection.sock
                 with self._send(connection, "GET", node.prefix + target, None, headers, patience) as response:
                     if response.status != 200:
                         raise _refusal(response, _read_json(response))
                     node.has_answered = True
+                    node.served()
                     on_open()
                     sock.settimeout(silence)
                     event: dict[str, str] = {}
