@@ -66,6 +66,21 @@ public final class Network implements AutoCloseable {
         }
     }
 
+    /** Makes the host of a node vanish for nodes and clients: it sends nothing, and completes no TCP handshake. */
+    public void silence(TestNode node) {
+        isolate(node);
+        raftPort(node).silence();
+        clientPort(node).silence();
+    }
+
+    /** Blocks the client port of a node for everybody but the node itself, as a firewall does. */
+    public void blockClientPort(TestNode node) {
+        cutClients(node);
+        clientPorts.keySet().stream()
+                .filter(other -> other != node)
+                .forEach(other -> clientPort(node).dropDataOf(other.name()));
+    }
+
     /** Partitions two nodes from each other in both directions. Clients and other nodes still reach both. */
     public void cut(TestNode one, TestNode other) {
         preparePartition();

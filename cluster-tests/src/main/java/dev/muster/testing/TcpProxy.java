@@ -9,15 +9,18 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TcpProxy implements AutoCloseable {
     private static final int CHUNK = 16 * 1024;
+    private static final int BACKLOG = 50;
 
     /** The direction of the data. */
     public enum Direction {
@@ -49,6 +53,9 @@ public final class TcpProxy implements AutoCloseable {
     /** Fair, so that a steady stream of new connections keeps no older one waiting. */
     private final ReentrantLock lookups = new ReentrantLock(true);
 
+    private final AtomicReference<Trap> trap = new AtomicReference<>(Trap.NONE);
+    private final AtomicInteger killed = new AtomicInteger();
+    private volatile CompletableFuture<Void> accepting = CompletableFuture.completedFuture(null);
     private volatile boolean open = true;
     private volatile int chunkBytes = CHUNK;
 
@@ -82,7 +89,7 @@ public final class TcpProxy implements AutoCloseable {
             InetSocketAddress address, int port, InetAddress source, ConnectionOwners connectionOwners) {
         try {
             ServerSocket listener = new ServerSocket();
-            listener.bind(address);
+            listener.bind(address, BACKLOG);
             TcpProxy proxy = new TcpProxy(
                     listener, source, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), connectionOwners);
             daemon("proxy-" + listener.getLocalPort(), proxy::accept);
@@ -100,6 +107,40 @@ public final class TcpProxy implements AutoCloseable {
     /** Drops all data in this direction. The connections stay open. */
     public void drop(Direction direction) {
         rulesOf(direction).drop = true;
+    }
+
+    /** Drops all data, and lets no TCP handshake complete: Linux ignores them while the backlog of a port is full. */
+    void silence() {
+        drop(Direction.REQUESTS);
+        drop(Direction.REPLIES);
+        if (accepting.isDone()) {
+            accepting = new CompletableFuture<>();
+        }
+        // The backlog holds one more than its size, and the waiting thread takes one. A closed connection keeps its
+        // place.
+        for (int i = 0; i < BACKLOG + 2; i++) {
+            try (SocketChannel filler = SocketChannel.open()) {
+                filler.configureBlocking(false);
+                filler.connect(listener.getLocalSocketAddress());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** Kills the next connection that transfers at least this many bytes at once: it stays open, and delivers nothing. */
+    public void killNext(int minBytes) {
+        trap.set(new Trap(minBytes, null));
+    }
+
+    /** Like {@link #killNext}, for each connection of this node, as if its large packets were lost. */
+    public void killEach(TestNode caller, int minBytes) {
+        trap.set(new Trap(minBytes, caller.name()));
+    }
+
+    /** Returns the number of killed connections since the last {@link #heal}. */
+    public int killedConnections() {
+        return killed.get();
     }
 
     /** Drops all data on the connections of this node, in both directions. */
@@ -155,6 +196,9 @@ public final class TcpProxy implements AutoCloseable {
     public void heal() {
         rules.values().forEach(Rules::clear);
         partitioned.clear();
+        trap.set(Trap.NONE);
+        killed.set(0);
+        accepting.complete(null);
         links.stream().filter(link -> link.hasLostData).forEach(Link::reset);
     }
 
@@ -191,6 +235,7 @@ public final class TcpProxy implements AutoCloseable {
     @Override
     public void close() {
         open = false;
+        accepting.complete(null);
         try {
             listener.close();
         } catch (IOException e) {
@@ -211,6 +256,7 @@ public final class TcpProxy implements AutoCloseable {
         while (open) {
             try {
                 Socket client = listener.accept();
+                accepting.join();
                 accepted.incrementAndGet();
                 connect(client);
             } catch (IOException e) {
@@ -246,6 +292,11 @@ public final class TcpProxy implements AutoCloseable {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Which connections to kill: all of a caller, or without one only the first. */
+    private record Trap(int minBytes, @Nullable String caller) {
+        static final Trap NONE = new Trap(Integer.MAX_VALUE, null);
     }
 
     /** Which chunks to delay, and the length of the delay. */
@@ -302,6 +353,7 @@ public final class TcpProxy implements AutoCloseable {
         private final Socket client;
         private final Socket server;
         private volatile @Nullable String caller;
+        private volatile boolean dead;
         volatile boolean hasLostData;
 
         Link(Socket client, Socket server) {
@@ -316,7 +368,12 @@ public final class TcpProxy implements AutoCloseable {
                 for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
                     rules.bytes.addAndGet(count);
                     rules.delayChunk();
-                    if (rules.drop || isPartitioned()) {
+                    if (!dead && isTrapped(count)) {
+                        dead = true;
+                        hasLostData = true;
+                        killed.incrementAndGet();
+                    }
+                    if (dead || rules.drop || isPartitioned()) {
                         hasLostData = true;
                         rules.droppedBytes.addAndGet(count);
                         continue;
@@ -334,6 +391,22 @@ public final class TcpProxy implements AutoCloseable {
             } finally {
                 links.remove(this);
             }
+        }
+
+        private boolean isTrapped(int bytes) {
+            Trap set = trap.get();
+            if (bytes < set.minBytes()) {
+                return false;
+            }
+            String victim = set.caller();
+            if (victim == null) {
+                return trap.compareAndSet(set, Trap.NONE);
+            }
+            if (caller == null) {
+                identifyCallers();
+            }
+            // The fault may have ended during the lookup.
+            return victim.equals(caller) && trap.get().equals(set);
         }
 
         /** Identifies the caller only if a node is partitioned, because the lookup in the kernel is slow. */

@@ -76,6 +76,7 @@ public final class ChaosRun {
     private final List<String> keyspaces;
     private final List<ContendedInstance> targets;
 
+    private final List<Violation> stalls = new ArrayList<>();
     private boolean checked;
 
     /** Creates a run. The cluster needs a network with fault injection. */
@@ -174,6 +175,7 @@ public final class ChaosRun {
         awaitWatches(log, finalState.position().revision());
         List<Violation> violations =
                 new ArrayList<>(Linearizability.check(history.operations(), Linearizability.STEPS));
+        violations.addAll(stalls);
         violations.addAll(RevisionOrder.check(history.operations()));
         violations.addAll(EventLogCheck.check(history.operations(), log));
         violations.addAll(WatchedLists.check(
@@ -223,12 +225,28 @@ public final class ChaosRun {
         Duration length = Duration.ofMillis(MIN_FAULT_MILLIS + random.nextInt(FAULT_MILLIS_SPREAD));
         long start = System.nanoTime();
         Nemesis.InjectedFault fault = nemesis.inject(cluster, random);
-        await().pollDelay(length).atMost(length.plusSeconds(1)).until(() -> true);
-        String proof = fault.proof();
+        long end = System.nanoTime() + length.toNanos();
+        String progress = nemesis.sparesMajority() ? "; " + awaitWrites(nemesis) : "";
+        await().until(() -> System.nanoTime() - end >= 0);
+        String proof = fault.proof() + progress;
         cluster.heal();
         Fault recorded = new Fault(nemesis.title(), fault.target(), proof, start, System.nanoTime());
         history.add(recorded);
-        LOG.info("{} {} for {} ms: {}", recorded.kind(), recorded.target(), length.toMillis(), proof);
+        LOG.info("{} {} for at least {} ms: {}", recorded.kind(), recorded.target(), length.toMillis(), proof);
+    }
+
+    /** Lets the fault last until writes go on, because its end would let them go on in any case. */
+    private String awaitWrites(Nemesis nemesis) {
+        long start = System.nanoTime();
+        boolean inTime = Liveness.writesGoOn(history);
+        long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
+        if (inTime) {
+            return "writes went on after " + millis + " ms";
+        }
+        String text = "no write was acknowledged during " + nemesis.title() + " for " + millis
+                + " ms (expected: within " + Liveness.BOUND.toSeconds() + " s, because a connected majority exists)";
+        stalls.add(new Violation(Violation.Guarantee.PROGRESS, text, System.nanoTime(), "writer-0"));
+        return text;
     }
 
     /** Waits until the cluster serves again, so that clients make progress between two faults. */

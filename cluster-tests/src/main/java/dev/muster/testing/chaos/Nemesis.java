@@ -38,6 +38,20 @@ public enum Nemesis {
     ISOLATE_FOLLOWER,
     /** Drops the responses of the followers to the leader and to each other. */
     DEAFEN_LEADER,
+    /** The host of the leader vanishes for nodes and clients. */
+    SILENCE_LEADER,
+    /** The host of a follower vanishes for nodes and clients. */
+    SILENCE_FOLLOWER,
+    /** One connection of a node or a client stays open, and delivers nothing. */
+    DEAD_CONNECTION,
+    /** The connection that carries entries to a follower is dead, and there is no majority without that follower. */
+    DEAD_ENTRY_CONNECTION,
+    /** Large messages of the leader reach no follower, as with a wrong MTU. Its heartbeats arrive. */
+    LOSE_LARGE_ENTRIES,
+    /** Neither nodes nor clients reach the client port of the leader. */
+    BLOCK_LEADER_PORT,
+    /** One of the two ports of a follower delivers nothing. */
+    BLOCK_FOLLOWER_PORT,
     /** Delays all data from other nodes to a follower. */
     SLOW_FOLLOWER,
     /** Simulates packet loss between the nodes. */
@@ -123,6 +137,29 @@ public enum Nemesis {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** Returns whether a connected majority remains at full speed, so that writes have to go on during the fault. */
+    boolean sparesMajority() {
+        return switch (this) {
+            case KILL_LEADER,
+                    KILL_FOLLOWER,
+                    PAUSE_LEADER,
+                    PAUSE_FOLLOWER,
+                    ISOLATE_LEADER,
+                    ISOLATE_FOLLOWER,
+                    SILENCE_LEADER,
+                    SILENCE_FOLLOWER,
+                    DEAD_CONNECTION,
+                    DEAD_ENTRY_CONNECTION,
+                    LOSE_LARGE_ENTRIES,
+                    BLOCK_LEADER_PORT,
+                    BLOCK_FOLLOWER_PORT,
+                    SLOW_FOLLOWER,
+                    RESET_CLIENTS,
+                    RING -> true;
+            default -> false;
+        };
+    }
+
     /** Injects the fault into randomly selected nodes. All nodes must serve. */
     InjectedFault inject(TestCluster cluster, Random random) {
         TestNode leader = cluster.awaitLeader();
@@ -150,6 +187,24 @@ public enum Nemesis {
                         leader.name(),
                         () -> others.forEach(
                                 node -> cluster.network().raftPort(node).drop(TcpProxy.Direction.REPLIES)));
+            case SILENCE_LEADER ->
+                dropping(cluster, leader.name(), () -> cluster.network().silence(leader));
+            case SILENCE_FOLLOWER ->
+                dropping(cluster, follower.name(), () -> cluster.network().silence(follower));
+            case DEAD_CONNECTION ->
+                dropping(
+                        cluster,
+                        follower.name(),
+                        () -> anyPort(cluster, follower, random).killNext(1));
+            case DEAD_ENTRY_CONNECTION -> EntryFaults.killConnection(cluster, leader, follower);
+            case LOSE_LARGE_ENTRIES -> EntryFaults.loseLargeEntries(cluster, leader, others);
+            case BLOCK_LEADER_PORT ->
+                dropping(cluster, leader.name(), () -> cluster.network().blockClientPort(leader));
+            case BLOCK_FOLLOWER_PORT ->
+                dropping(
+                        cluster,
+                        follower.name(),
+                        () -> anyPort(cluster, follower, random).drop(TcpProxy.Direction.REQUESTS));
             case SLOW_FOLLOWER -> slow(cluster, follower);
             case LOSE_PACKETS -> losePackets(cluster);
             case LOSE_REPLIES ->
@@ -178,6 +233,12 @@ public enum Nemesis {
             case SLOW_DISK -> DiskFaults.slow(leader);
             case RING -> dropping(cluster, "all", () -> cluster.network().ring());
         };
+    }
+
+    private static TcpProxy anyPort(TestCluster cluster, TestNode node, Random random) {
+        return random.nextBoolean()
+                ? cluster.network().raftPort(node)
+                : cluster.network().clientPort(node);
     }
 
     private static InjectedFault kill(List<TestNode> nodes) {

@@ -39,7 +39,7 @@ public record Violation(Guarantee guarantee, String text, long at, String where)
 
         /** Returns whether the check needs the true state of the registry at each moment, which only a simulation knows. */
         public boolean needsSimulation() {
-            return this == PROGRESS || this == FALSE_STATES || this == RESTORES;
+            return this == FALSE_STATES || this == RESTORES;
         }
 
         /** Returns the name in the output. */

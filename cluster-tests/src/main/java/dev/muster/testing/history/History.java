@@ -97,6 +97,17 @@ public final class History {
                 .count();
     }
 
+    /** Returns whether a write has begun after this time, and was acknowledged. Only for calls of this process. */
+    public synchronized boolean hasAcknowledgedWriteSince(long time) {
+        for (int i = operations.size() - 1; i >= 0 && operations.get(i).returned() > time; i--) {
+            Operation call = operations.get(i);
+            if (call.isWrite() && call.outcome() == Outcome.OK && call.invoked() > time) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private synchronized void end(Pending call, Operation operation) {
         if (!pending.remove(call)) {
             throw new IllegalStateException(operation + " (expected: ended once)");

@@ -41,11 +41,7 @@ final class Chaos {
     record FailedRun(long seed, List<Nemesis> nemeses) {
         private static FailedRun of(String line) {
             String[] parts = line.split(" ", 3);
-            return new FailedRun(
-                    Long.parseLong(parts[0]),
-                    Arrays.stream(parts[1].split(",", -1))
-                            .map(Nemesis::fromTitle)
-                            .toList());
+            return new FailedRun(Long.parseLong(parts[0]), parseFaults(parts[1]));
         }
     }
 
@@ -72,6 +68,10 @@ final class Chaos {
         }
     }
 
+    private static List<Nemesis> parseFaults(String titles) {
+        return Arrays.stream(titles.split(",", -1)).map(Nemesis::fromTitle).toList();
+    }
+
     /** Returns the seed in {@code -Dchaos.seed}, or that of the commit. */
     static long seed() {
         return Seeds.of(ClusterTest.SEED_PROPERTY);
@@ -79,11 +79,15 @@ final class Chaos {
 
     /**
      * Injects the types of faults that the host supports: as many as fit into {@code -Dchaos.seconds}, or without that
-     * property all of them, for at least this time. Fails if a guarantee is violated.
+     * property all of them, for at least this time. {@code -Dchaos.faults} selects types, each of which is injected once,
+     * or for those seconds. Fails if a guarantee is violated.
      */
     static void runAll(TestCluster cluster, Duration time) throws IOException {
         Long seconds = Long.getLong("chaos.seconds");
-        if (seconds == null) {
+        String chosen = System.getProperty("chaos.faults");
+        if (chosen != null) {
+            run(cluster, parseFaults(chosen), Duration.ofSeconds(seconds == null ? 0 : seconds), seed());
+        } else if (seconds == null) {
             run(cluster, Nemesis.of(cluster), time, seed());
         } else {
             run(cluster, Nemesis.of(cluster), 1, Duration.ofSeconds(seconds), seed());
