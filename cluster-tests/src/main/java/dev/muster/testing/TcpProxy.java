@@ -128,7 +128,7 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
-    /** Kills the next connection that transfers at least this many bytes at once: it stays open, and delivers nothing. */
+    /** Kills the next connection that transfers at least this many bytes at once: it stays open, but silent. */
     public void killNext(int minBytes) {
         trap.set(new Trap(minBytes, null));
     }

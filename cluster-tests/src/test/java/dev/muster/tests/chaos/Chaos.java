@@ -79,8 +79,8 @@ final class Chaos {
 
     /**
      * Injects the types of faults that the host supports: as many as fit into {@code -Dchaos.seconds}, or without that
-     * property all of them, for at least this time. {@code -Dchaos.faults} selects types, each of which is injected once,
-     * or for those seconds. Fails if a guarantee is violated.
+     * property all of them, for at least this time. {@code -Dchaos.faults} selects types, each of which is injected
+     * once, or for those seconds. Fails if a guarantee is violated.
      */
     static void runAll(TestCluster cluster, Duration time) throws IOException {
         Long seconds = Long.getLong("chaos.seconds");

@@ -15,18 +15,18 @@ import java.time.Duration;
 import java.util.Map;
 
 /** A process of a test, with its output in a file. It inherits no settings for Muster, Python or Node.js. */
-record Program(Process process, Path log) implements AutoCloseable {
-    static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
-    static final String JAVA =
+public record Program(Process process, Path log) implements AutoCloseable {
+    public static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
+    public static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     /** The gate names the oldest version that the package supports. */
-    static String python() {
+    public static String python() {
         return namedOrFound("TEST_PYTHON", "python3");
     }
 
     /** The gate names the oldest version that the package supports. */
-    static String node() {
+    public static String node() {
         return namedOrFound("TEST_NODE", "node");
     }
 
