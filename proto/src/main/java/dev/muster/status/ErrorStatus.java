@@ -22,6 +22,7 @@ import java.util.Optional;
 public final class ErrorStatus {
     private static final String DOMAIN = "muster.dev";
     private static final String LEADER = "leader";
+    private static final String TERM = "term";
     private static final String INCARNATION = "incarnation";
     private static final String RETRY_AFTER = "retry_after_millis";
     private static final String QUOTA = "quota";
@@ -40,6 +41,9 @@ public final class ErrorStatus {
                 .setReason(error.getReason().name());
         if (!error.getLeader().isEmpty()) {
             info.putMetadata(LEADER, error.getLeader());
+        }
+        if (error.getTerm() != 0) {
+            info.putMetadata(TERM, Long.toUnsignedString(error.getTerm()));
         }
         if (error.getIncarnation() != 0) {
             info.putMetadata(INCARNATION, Long.toUnsignedString(error.getIncarnation()));
@@ -99,6 +103,7 @@ public final class ErrorStatus {
                     .setReason(Reason.valueOf(info.getReason()))
                     .setMessage(message)
                     .setLeader(info.getMetadataOrDefault(LEADER, ""))
+                    .setTerm(Long.parseUnsignedLong(info.getMetadataOrDefault(TERM, "0")))
                     .setIncarnation(Long.parseUnsignedLong(info.getMetadataOrDefault(INCARNATION, "0")))
                     .setRetryAfterMillis(Integer.parseUnsignedInt(info.getMetadataOrDefault(RETRY_AFTER, "0")))
                     .setQuota(info.getMetadataOrDefault(QUOTA, ""))

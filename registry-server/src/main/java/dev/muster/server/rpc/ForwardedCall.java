@@ -3,6 +3,7 @@ package dev.muster.server.rpc;
 
 import dev.muster.memory.MemoryBudget;
 import dev.muster.server.peer.ChannelPool;
+import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Statuses;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.Error;
@@ -56,8 +57,8 @@ final class ForwardedCall<ReqT, RespT> {
     private boolean started;
     /** Why this node has cancelled the call to the leader; null if it has not. */
     private volatile @Nullable String cancellation;
-    /** The address of the leader that has replaced the one of this call; empty if it is this node or unknown. */
-    private volatile String newLeader = "";
+    /** The leader that has replaced the one of this call. */
+    private volatile Leadership successor = Leadership.unknown(0);
 
     ForwardedCall(
             ServerCall<ReqT, RespT> caller,
@@ -73,7 +74,7 @@ final class ForwardedCall<ReqT, RespT> {
         this.onEnd = onEnd;
         this.budget = budget;
         // Another call may evict this one while it holds its own lock.
-        this.buffers = new LeaderBuffers(budget, !isUnary(), () -> executor.execute(() -> cancel(NO_MEMORY, "")));
+        this.buffers = new LeaderBuffers(budget, !isUnary(), () -> executor.execute(() -> cancel(NO_MEMORY)));
         this.leader = lease.channel()
                 .newCall(
                         caller.getMethodDescriptor(),
@@ -94,25 +95,25 @@ final class ForwardedCall<ReqT, RespT> {
     }
 
     /** Ends the call if it was forwarded to a former leader. */
-    void onNewLeader(String newAddress) {
-        if (!address.equals(newAddress)) {
-            cancel(LEADERSHIP_MOVED, newAddress);
+    void onNewLeader(Leadership leadership) {
+        if (leadership.leads() || !address.equals(leadership.leaderAddress())) {
+            successor = leadership;
+            cancel(LEADERSHIP_MOVED);
         }
     }
 
     /** Ends the call because this node hears no leader. */
     void onLeaderLost() {
-        cancel(LEADER_LOST, "");
+        cancel(LEADER_LOST);
     }
 
     /**
      * The caller gets its answer when the call to the leader has ended: only then is it certain whether the request was
      * sent.
      */
-    private void cancel(String why, String newAddress) {
+    private void cancel(String why) {
         synchronized (caller) {
             if (!isEnding()) {
-                newLeader = newAddress;
                 cancellation = why;
                 if (started) {
                     leader.cancel(why, null);
@@ -156,13 +157,14 @@ final class ForwardedCall<ReqT, RespT> {
                         + "): it may have been executed, or may be executed later; read before you repeat it");
     }
 
-    private static Error notLeader(String newAddress) {
+    private static Error notLeader(Leadership leadership) {
         return Statuses.error(Reason.REASON_NOT_LEADER, LEADERSHIP_MOVED + "; use the new leader").toBuilder()
-                .setLeader(newAddress)
+                .setLeader(leadership.leaderAddress())
+                .setTerm(leadership.term())
                 .build();
     }
 
-    private boolean isUnary() {
+    boolean isUnary() {
         return caller.getMethodDescriptor().getType().clientSendsOneMessage();
     }
 
@@ -269,7 +271,7 @@ final class ForwardedCall<ReqT, RespT> {
             } else if (NO_MEMORY.equals(cancelled) && !isUnary()) {
                 close(BudgetedCall.status(caller.getMethodDescriptor(), budget.refusal("the answers of the leader")));
             } else if (LEADERSHIP_MOVED.equals(cancelled) && !isUnary()) {
-                close(ErrorStatus.of(notLeader(newLeader)));
+                close(ErrorStatus.of(notLeader(successor)));
             } else {
                 close(ErrorStatus.of(broken(cancelled == null ? Statuses.text(status) : cancelled)));
             }

@@ -32,10 +32,7 @@ import java.time.Duration;
  * NOT_LEADER. Thread-safe; no method blocks.
  */
 final class Forwarder implements ServerInterceptor, ReplicaListener {
-    /**
-     * The time for a former leader to end its streams itself, with the address of the new leader, and for a lost leader to be
-     * heard again.
-     */
+    /** The time for a former leader to answer its unary calls, and for a lost leader to be heard again. */
     private static final Duration FORMER_LEADER_TIMEOUT = Duration.ofSeconds(1);
 
     private final String self;
@@ -92,16 +89,30 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
     /**
      * Ends the calls that were forwarded to a former leader, or to one that this node does not hear any more. The other nodes
      * may still follow that leader, so callers do better to use one of them.
+     *
+     * <p>Streams end as soon as the successor is known, because a session repeats its writes safely. A unary call would
+     * end with an unknown outcome, so it waits: after an orderly transfer, the former leader still answers it.
      */
     @Override
     public void onLeadership(Leadership leadership) {
+        platform.executor().execute(() -> calls.forEach(this::endStreamToFormerLeader));
         platform.schedule(FORMER_LEADER_TIMEOUT, () -> endCalls(leadership));
     }
 
+    private void endStreamToFormerLeader(ForwardedCall<?, ?> call) {
+        Leadership now = leader.now();
+        if (!call.isUnary() && !now.leaderAddress().isEmpty()) {
+            call.onNewLeader(now);
+        }
+    }
+
     private void endCalls(Leadership since) {
+        if (!since.leaderAddress().equals(leader.now().leaderAddress())) {
+            // The later change has a timer of its own.
+            return;
+        }
         if (since.leads() || !since.leaderAddress().isEmpty()) {
-            String address = since.leads() ? "" : since.leaderAddress();
-            calls.forEach(call -> call.onNewLeader(address));
+            calls.forEach(call -> call.onNewLeader(since));
         } else if (!leader.isKnown()) {
             calls.forEach(ForwardedCall::onLeaderLost);
             link.discardUndelivered();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.memory.MemoryBudget;
 import dev.muster.server.Hang;
 import dev.muster.server.peer.ChannelPool;
+import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.Replicas;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.Error;
@@ -69,7 +70,10 @@ final class ForwardedCallTest {
     @Test
     void aWriteThatLeadershipOvertakesBeforeItWasSentWasNotExecuted() throws IOException {
         try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            forward("127.0.0.1:" + mute.getLocalPort(), call -> call.onNewLeader("10.0.0.1:7440"), call -> {});
+            forward(
+                    "127.0.0.1:" + mute.getLocalPort(),
+                    call -> call.onNewLeader(new Leadership(false, 2, "node-3", "10.0.0.1:7440")),
+                    call -> {});
 
             assertThat(Refusals.error(caller.closed.join()).getMessage()).contains("leadership moved");
             assertThat(caller.told()).isEqualTo(Reason.REASON_UNAVAILABLE);
@@ -79,7 +83,10 @@ final class ForwardedCallTest {
     @Test
     void aWaitingWriteThatLeadershipOvertakesWasNotExecuted() throws IOException {
         try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            forward("127.0.0.1:" + mute.getLocalPort(), call -> {}, call -> call.onNewLeader("10.0.0.1:7440"));
+            forward(
+                    "127.0.0.1:" + mute.getLocalPort(),
+                    call -> {},
+                    call -> call.onNewLeader(new Leadership(false, 2, "node-3", "10.0.0.1:7440")));
 
             assertThat(Refusals.error(caller.closed.join()).getMessage()).contains("leadership moved");
             assertThat(caller.told()).isEqualTo(Reason.REASON_UNAVAILABLE);

@@ -191,6 +191,7 @@ final class ForwardingTest {
 
         assertThat(end.getEnd().getReason()).isEqualTo(Reason.REASON_NOT_LEADER);
         assertThat(end.getEnd().getLeader()).isEqualTo("10.0.0.3:7440");
+        assertThat(end.getEnd().getTerm()).isEqualTo(2);
     }
 
     @Test
@@ -200,7 +201,12 @@ final class ForwardingTest {
 
         following.know(new Leadership(false, 2, "node-3", "127.0.0.1:1"));
 
-        await().until(stream.ended::isCompletedExceptionally);
+        assertThat(stream.ended)
+                .failsWithin(Hang.LIMIT)
+                .withThrowableThat()
+                .satisfies(failure -> assertThat(Refusals.error(failure.getCause()))
+                        .returns("127.0.0.1:1", Error::getLeader)
+                        .returns(2L, Error::getTerm));
     }
 
     @Test

@@ -140,8 +140,12 @@ public final class SessionHandler implements StreamObserver<ByteString> {
     /** Ends the stream with the address of the new leader, if it is known. */
     void leadershipLost() {
         Leadership now = needs.replica().leadership();
-        end(ReplicaException.notLeader(needs.replica().node(), now.leads() ? "" : now.leaderAddress())
-                .error());
+        end(
+                ReplicaException.notLeader(needs.replica().node(), now.leads() ? "" : now.leaderAddress())
+                        .error()
+                        .toBuilder()
+                        .setTerm(now.term())
+                        .build());
     }
 
     /** Ends the stream if the credentials of the caller are no longer valid, or if it may not use the session any more. */

@@ -9,6 +9,7 @@ import dev.muster.core.session.Session;
 import dev.muster.core.validation.Validation;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.OpenSession;
+import dev.muster.server.replica.Leadership;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.rpc.access.Caller;
 import dev.muster.server.rpc.session.SessionService.Dependencies;
@@ -93,6 +94,7 @@ final class SessionOpening {
 
     private Opened opened(ClientHello hello, long session, int ttlMillis) {
         RegistryState state = needs.replica().state();
+        Leadership leadership = needs.replica().leadership();
         ServerHello.Builder answer = ServerHello.newBuilder()
                 .setHeader(state.header(0))
                 .setClusterId(state.clusterId())
@@ -101,7 +103,8 @@ final class SessionOpening {
                 .setFeatureLevel(state.featureLevel())
                 .setSession(session)
                 .setTtlMillis(ttlMillis)
-                .setLeader(needs.replica().leadership().leaderAddress())
+                .setLeader(leadership.leaderAddress())
+                .setTerm(leadership.term())
                 .setInstances(state.catalog().countUnderLease(session));
         caller.credentialMillis().ifPresent(answer::setCredentialMillis);
         return new Opened(answer.build(), hello.getGeneration());
