@@ -49,6 +49,14 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage(
                     "dev.muster.core..", "dev.muster.server..", "dev.muster.internal..", "org.apache.ratis.."));
 
+    @ArchTest
+    static final ArchRule ROUTING_HAS_NO_IO_AND_NO_TIMER = noClasses()
+            .that()
+            .resideInAPackage("..routing")
+            .should()
+            .dependOnClassesThat(
+                    resideInAnyPackage("io.grpc..", "..internal.loop", "java.net..", "java.util.concurrent.."));
+
     /** The service loader creates the provider, and the simulation creates clients. */
     @ArchTest
     static final ArchRule INTERNALS_ARE_HIDDEN = classes()

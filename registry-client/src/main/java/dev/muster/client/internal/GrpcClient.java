@@ -40,7 +40,7 @@ import dev.muster.client.internal.connection.Discovery;
 import dev.muster.client.internal.connection.HomeCluster;
 import dev.muster.client.internal.connection.NewestSslContext;
 import dev.muster.client.internal.connection.NodePool;
-import dev.muster.client.internal.connection.Rehoming;
+import dev.muster.client.internal.connection.Probes;
 import dev.muster.client.internal.connection.TokenInterceptor;
 import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.event.GrpcEventLog;
@@ -66,13 +66,10 @@ import dev.muster.client.internal.session.PendingWrite;
 import dev.muster.client.internal.view.DiskCache;
 import dev.muster.client.internal.view.LiveView;
 import dev.muster.client.internal.view.WatchStream;
-import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Member;
 import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
-import dev.muster.v1.StatusRequest;
-import dev.muster.v1.StatusResponse;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
@@ -108,7 +105,7 @@ import org.slf4j.LoggerFactory;
  *   <li>A view is a {@link LiveView}, fed by the {@link WatchStream}.
  * </ul>
  *
- * <p>The {@link NodePool} selects the node for each of them.
+ * <p>The router of the {@link NodePool} selects the node for each of them.
  */
 public final class GrpcClient implements MusterClient {
     /** How long {@link #close} waits for the registry while there is no connection. */
@@ -164,7 +161,8 @@ public final class GrpcClient implements MusterClient {
         this.random = random;
         callbacks = loop.newWorker("muster-client-callbacks");
         disk = loop.newWorker("muster-client-disk");
-        nodePool = new NodePool(options.endpoints(), connector, loop, random, this::refreshMembers);
+        Probes probes = new Probes(loop, options.clientName(), this::home);
+        nodePool = new NodePool(options.endpoints(), connector, loop, random, probes, this::refreshMembers);
         calls = new UnaryCalls(loop, nodePool, options.requestTimeout(), random, this::home);
         reads = new GrpcReads(options, loop, blocking, calls);
         monitor = new ConnectionMonitor(loop);
@@ -174,24 +172,15 @@ public final class GrpcClient implements MusterClient {
                 nodePool,
                 home,
                 monitor,
-                new Rehoming(loop, nodePool, calls, home, random),
                 options,
                 random,
                 calls.attemptTimeout(),
                 reads::lookupAtAnyNode,
-                this::fetchLeader,
                 this::membersConfirmed);
         registrations = new GrpcRegistrations(options, loop, blocking, session, random, callbacks);
-        discovery = new Discovery(loop, nodePool, calls, random, session::moveToLeader);
-        watchStream = new WatchStream(
-                loop,
-                nodePool,
-                calls,
-                home,
-                monitor,
-                new Rehoming(loop, nodePool, calls, home, random),
-                options.clientName(),
-                backoff());
+        discovery = new Discovery(loop, nodePool, calls, random);
+        watchStream = new WatchStream(loop, nodePool, calls, home, monitor, options.clientName(), backoff());
+
         diskCache =
                 options.diskCache().map(folder -> new DiskCache(folder, disk)).orElse(null);
         keyspaces = new GrpcKeyspaces(calls, blocking);
@@ -260,6 +249,9 @@ public final class GrpcClient implements MusterClient {
     private void membersConfirmed(List<Member> members) {
         if (options.discovery()) {
             discovery.confirmed(members);
+        } else if (!members.isEmpty()) {
+            nodePool.router()
+                    .membersReported(members.stream().map(Member::getAddress).toList());
         }
     }
 
@@ -397,11 +389,6 @@ public final class GrpcClient implements MusterClient {
         Objects.requireNonNull(query, "query");
         checkOpen();
         return reads.lookup(query, session::read);
-    }
-
-    private CompletableFuture<String> fetchLeader(String node) {
-        return calls.readNode(node, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
-                .thenApply(StatusResponse::getLeaderAddress);
     }
 
     @Override

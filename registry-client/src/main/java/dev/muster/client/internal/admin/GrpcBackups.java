@@ -14,6 +14,7 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.routing.Route;
 import dev.muster.v1.BackupsGrpc;
 import dev.muster.v1.FollowBackupRequest;
 import dev.muster.v1.FollowBackupResponse;
@@ -155,25 +156,23 @@ public final class GrpcBackups implements Backups {
         return follower.away(exception);
     }
 
-    private record Node(String address, Channel channel) {}
+    private record Node(Route route, Channel channel) {
+        String address() {
+            return route.address();
+        }
+    }
 
     private CompletableFuture<Node> selectNode() {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    String address = nodePool.home();
-                    return new Node(address, nodePool.channel(address));
+                    Route route = nodePool.route(nodePool.home());
+                    return new Node(route, nodePool.channel(route));
                 },
                 loop::execute);
     }
 
     private void reportFailure(Node node, CallFailure failure) {
-        loop.execute(() -> {
-            if (failure.answered()) {
-                nodePool.requestRefused(node.address());
-            } else {
-                nodePool.connectionFailed(node.address(), failure);
-            }
-        });
+        loop.execute(() -> nodePool.failed(node.route(), failure));
     }
 
     private static MusterException failure(Node node, CallFailure failure) {

@@ -2,6 +2,7 @@
 package dev.muster.client.internal.connection;
 
 import dev.muster.address.HostResolver;
+import dev.muster.client.internal.routing.Times;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -27,9 +28,6 @@ public final class ChannelFactory {
      */
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
-    /** A connection without a call for this time is closed. That of a client without streams stays, because {@link Discovery} uses it. */
-    private static final long IDLE_SECONDS = 25;
-
     private ChannelFactory() {}
 
     /**
@@ -48,7 +46,7 @@ public final class ChannelFactory {
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .eventLoopGroup(group)
                 .channelType(NioSocketChannel.class)
-                .idleTimeout(IDLE_SECONDS, TimeUnit.SECONDS)
+                .idleTimeout(Times.IDLE_CONNECTION.toSeconds(), TimeUnit.SECONDS)
                 .directExecutor()
                 .intercept(interceptors)
                 .disableServiceConfigLookUp()

@@ -3,9 +3,12 @@ package dev.muster.client.internal.connection;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.muster.client.internal.routing.Route;
 import dev.muster.v1.Header;
 import dev.muster.v1.StatusResponse;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -18,8 +21,8 @@ final class ClusterIdentityCheck {
     private final Supplier<HomeCluster> home;
     private final NodePool nodePool;
 
-    /** The nodes whose last answer was admitted. */
-    private final Set<String> admittedNodes = new HashSet<>();
+    /** The nodes whose last answer was admitted. The next route to an address may lead to another node. */
+    private final Map<String, Route> admittedNodes = new HashMap<>();
 
     /** The nodes whose last answer was not admitted. */
     private final Set<String> refusedNodes = new HashSet<>();
@@ -38,7 +41,7 @@ final class ClusterIdentityCheck {
 
     /** Returns whether the last answer of the node came from the cluster of the client. */
     boolean knows(String address) {
-        return admittedEpoch == home.get().epochId() && admittedNodes.contains(address);
+        return admittedEpoch == home.get().epochId() && admittedNodes.get(address) == nodePool.route(address);
     }
 
     /** Returns whether the client may use this answer of the node. An answer without an epoch proves nothing, and passes. */
@@ -62,10 +65,15 @@ final class ClusterIdentityCheck {
             admittedEpoch = header.getEpochId();
             admittedNodes.clear();
         }
-        if (admittedNodes.add(address)) {
-            admittedNodes.retainAll(nodePool.addresses());
+        if (admittedNodes.put(address, nodePool.route(address)) == null) {
+            admittedNodes.keySet().retainAll(nodePool.addresses());
         }
         return true;
+    }
+
+    /** See {@link HomeCluster#includes}. */
+    boolean includes(StatusResponse status) {
+        return home.get().includes(status);
     }
 
     /** Records that the connection has failed. The next one may lead to another node. */

@@ -65,6 +65,14 @@ public final class DirectWrites {
         }
 
         void begin() {
+            WriteAttempts attempts = newAttempts.get();
+            if (attempts.hasKey()) {
+                // The router moves such a write away from a node that hangs.
+                if (!result.isDone()) {
+                    send(attempts);
+                }
+                return;
+            }
             long halfTime = loop.nanoTime() + (deadline - loop.nanoTime()) / 2;
             // If no node answers, the write reports why.
             Futures.whenDone(calls.selectAnsweringNode(keys.needsStatus(), halfTime), (status, failure) -> {

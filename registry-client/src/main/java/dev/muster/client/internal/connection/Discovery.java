@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +41,6 @@ public final class Discovery {
     private final NodePool nodePool;
     private final UnaryCalls calls;
     private final RandomGenerator random;
-    private final Consumer<String> onLeaderReachable;
 
     /** The members in the latest answer. */
     private List<Member> members = List.of();
@@ -55,18 +53,11 @@ public final class Discovery {
     private EventLoop.@Nullable Timer timer;
     private boolean closed;
 
-    /** {@code onLeaderReachable} receives the address of the reported leader when it answers for the first time. */
-    public Discovery(
-            EventLoop loop,
-            NodePool nodePool,
-            UnaryCalls calls,
-            RandomGenerator random,
-            Consumer<String> onLeaderReachable) {
+    public Discovery(EventLoop loop, NodePool nodePool, UnaryCalls calls, RandomGenerator random) {
         this.loop = loop;
         this.nodePool = nodePool;
         this.calls = calls;
         this.random = random;
-        this.onLeaderReachable = onLeaderReachable;
     }
 
     /**
@@ -133,7 +124,7 @@ public final class Discovery {
     private boolean updateMembers(List<Member> answer) {
         members = answer.stream().limit(MAX_MEMBERS).toList();
         List<String> addresses = members.stream().map(Member::getAddress).toList();
-        nodePool.retain(addresses);
+        nodePool.router().membersReported(addresses);
         boolean complete = nodePool.addresses().containsAll(addresses);
         if (complete) {
             interval = MAX_INTERVAL;
@@ -151,14 +142,8 @@ public final class Discovery {
                 calls.readNode(address, ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
                 (status, failure) -> loop.execute(() -> {
                     pendingChecks.remove(address);
-                    // The member needs no open connection until the client selects it.
-                    nodePool.closeChannel(address);
-                    if (status != null && status.getStorageId().equals(member.getStorageId())) {
-                        nodePool.add(address);
-                        if (nodePool.reportedLeader().equals(address)) {
-                            onLeaderReachable.accept(address);
-                        }
-                    }
+                    boolean answers = status != null && status.getStorageId().equals(member.getStorageId());
+                    nodePool.router().memberChecked(address, answers);
                 }));
     }
 }

@@ -8,6 +8,8 @@ import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.Traffic;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class HedgedCall<R> {
     /** Each node has several turns, because a follower is silent while its leader is. */
     private static final int TURNS = 16;
-
-    private static final Duration MIN_HEDGE_DELAY = Duration.ofMillis(100);
-    private static final Duration MAX_HEDGE_DELAY = Duration.ofMillis(500);
 
     /** A node counts as unreachable when a call has timed out, so no call gets less time. */
     private static final Duration MIN_CALL_TIMEOUT = Duration.ofSeconds(1);
@@ -53,6 +53,8 @@ final class HedgedCall<R> {
     /** The calls that were sent. */
     private final List<CompletableFuture<?>> steps = new ArrayList<>();
 
+    private final Traffic traffic = new Traffic(this::attemptAtHome);
+    private EventLoop.Timer dueTimer = () -> {};
     private String nextAddress;
     private EventLoop.Timer nextAttempt = () -> {};
     private String problem;
@@ -60,16 +62,8 @@ final class HedgedCall<R> {
     private boolean metOtherCluster;
     private boolean waitsForNode;
 
-    /** Selects the node at which hedged calls begin. */
-    interface Route {
-        String first();
-
-        /** Records which node has given the result of a hedged call. */
-        void won(String first, String winner);
-    }
-
     /** No node counts as slow before {@code dueNanos}, because the operation may wait there until then. */
-    record Plan(Route route, long dueNanos, long deadlineNanos) {}
+    record Plan(String first, Consumer<String> onWinner, long dueNanos, long deadlineNanos) {}
 
     /** Completing {@code result} ends the hedged call, and cancelling it also its calls. While no node can be reached, {@code outage} gives what to wait for. */
     HedgedCall(
@@ -90,7 +84,7 @@ final class HedgedCall<R> {
         this.plan = plan;
         this.time = Duration.ofNanos(Math.max(0, plan.deadlineNanos() - plan.dueNanos()));
         this.result = result;
-        this.firstAddress = plan.route().first();
+        this.firstAddress = plan.first();
         this.nextAddress = firstAddress;
         this.problem = "";
     }
@@ -99,6 +93,8 @@ final class HedgedCall<R> {
         EventLoop.Timer end = loop.schedule(untilDue().plus(time), this::timeOut);
         Futures.whenDone(result, (value, failure) -> {
             end.cancel();
+            dueTimer.cancel();
+            nodePool.router().ended(traffic);
             nextAttempt.cancel();
             if (result.isCancelled()) {
                 steps.forEach(step -> step.cancel(false));
@@ -127,9 +123,24 @@ final class HedgedCall<R> {
         waitsForNode = true;
         Futures.whenDone(wait, (value, failure) -> {
             waitsForNode = false;
-            nextAddress = nodePool.home();
-            attempt();
+            attemptAtHome();
         });
+    }
+
+    private void attemptAtHome() {
+        nextAddress = nodePool.home();
+        attempt();
+    }
+
+    /** Further attempts at the only address share one connection, so the router has to look for a better one. */
+    private void awaitAnswer(String address) {
+        dueTimer.cancel();
+        if (untilDue().isZero()) {
+            nodePool.router().route(traffic, address);
+            nodePool.router().awaits(traffic, Duration.ZERO);
+        } else {
+            dueTimer = loop.schedule(untilDue(), () -> awaitAnswer(address));
+        }
     }
 
     private void attempt() {
@@ -138,6 +149,9 @@ final class HedgedCall<R> {
         }
         attempts++;
         String address = nextAddress;
+        if (nodePool.addresses().size() == 1) {
+            awaitAnswer(address);
+        }
         List<String> addresses = nodePool.addresses();
         nextAddress = addresses.get((addresses.indexOf(address) + 1) % addresses.size());
         attemptAfter(untilDue().plus(hedgeDelay()));
@@ -159,7 +173,11 @@ final class HedgedCall<R> {
             attemptAfter(shorter(backoff.next(), hedgeDelay()));
             return;
         }
-        plan.route().won(firstAddress, address);
+        nodePool.router().served(traffic);
+        plan.onWinner().accept(address);
+        if (!address.equals(firstAddress)) {
+            nodePool.router().outrun(firstAddress, address);
+        }
         if (failure == null) {
             result.complete(value);
         } else {
@@ -177,10 +195,10 @@ final class HedgedCall<R> {
     }
 
     private Duration hedgeDelay() {
-        return longer(MIN_HEDGE_DELAY, shorter(time.dividedBy(TURNS), MAX_HEDGE_DELAY));
+        return Times.clamp(time.dividedBy(TURNS), Times.MIN_HEDGE_DELAY, Times.MAX_HEDGE_DELAY);
     }
 
-    /** The only address may stand for several nodes, and only a timeout makes the pool connect to another one of them. */
+    /** The only address may stand for several nodes, and a timeout replaces the connection if no search does. */
     private Duration callTimeout() {
         return untilDue().plus(longer(MIN_CALL_TIMEOUT, nodePool.addresses().size() == 1 ? time.dividedBy(2) : time));
     }

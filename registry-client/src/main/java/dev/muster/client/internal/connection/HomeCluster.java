@@ -11,6 +11,7 @@ import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.v1.Error;
 import dev.muster.v1.Header;
 import dev.muster.v1.Reason;
+import dev.muster.v1.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,6 +103,13 @@ public final class HomeCluster {
     /** Returns the cluster id for a hello; empty if any cluster is accepted. */
     public String id() {
         return bound ? epoch.clusterId() : "";
+    }
+
+    /** Returns whether the node belongs to the cluster, or the client knows none yet. */
+    boolean includes(StatusResponse status) {
+        return bound
+                ? status.getClusterId().equals(id())
+                : epoch.id() == 0 || status.getHeader().getEpochId() == epoch.id();
     }
 
     long epochId() {
@@ -255,6 +263,9 @@ public final class HomeCluster {
     private void adopt(ClusterLineage next) {
         ClusterLineage previous = epoch;
         epoch = next;
+        if (previous.id() != 0 && previous.id() != next.id()) {
+            nodePool.router().clusterChanged();
+        }
         recordReplacement(previous);
     }
 

@@ -26,15 +26,7 @@ public final class LeaderCalls {
     private final NodePool nodePool;
     private final UnaryCalls calls;
     private final ClusterIdentityCheck guard;
-    private final HedgedCall.Route route = new ToLeader();
 
-    /** The last leader that a node has named. */
-    private String leader = "";
-
-    /** A leader that another node has outrun is not asked first for some time. Other nodes may reach it although this client does not. */
-    private String slowLeader = "";
-
-    private long slowUntil;
     private String lastWinner = "";
     private long wonNanos;
 
@@ -53,17 +45,17 @@ public final class LeaderCalls {
     /** A hedged call for an operation that waits at the node. Before {@code dueNanos} only a failure makes it ask another node. */
     public <R> CompletableFuture<R> hedge(
             long dueNanos, long deadlineNanos, Function<Node, CompletableFuture<R>> operation) {
-        return calls.hedge(new HedgedCall.Plan(route, dueNanos, deadlineNanos), operation);
+        return calls.hedge(new HedgedCall.Plan(first(), this::won, dueNanos, deadlineNanos), operation);
     }
 
     /** Records the address of the leader according to an answer. */
-    public void reported(String address) {
-        leader = address;
+    public void reported(Node node, String leader) {
+        nodePool.router().leaderNamed(nodePool.route(node.address()), leader, 0);
     }
 
     /** Returns whether the node at which the next hedged call begins has just ended one. */
     public boolean hasJustAnswered() {
-        return lastWinner.equals(route.first()) && loop.nanoTime() - wonNanos < RECENTLY.toNanos();
+        return lastWinner.equals(first()) && loop.nanoTime() - wonNanos < RECENTLY.toNanos();
     }
 
     /** Returns whether the client may use an answer with this header; see {@link HomeCluster}. */
@@ -111,26 +103,12 @@ public final class LeaderCalls {
                         + " client uses; start the nodes of its cluster, or restart this process");
     }
 
-    private final class ToLeader implements HedgedCall.Route {
-        @Override
-        public String first() {
-            boolean slow = leader.equals(slowLeader) && slowUntil - loop.nanoTime() > 0;
-            return !slow && nodePool.isUsable(leader) ? leader : nodePool.home();
-        }
+    private String first() {
+        return nodePool.router().nodes().leaderOrHome();
+    }
 
-        @Override
-        public void won(String first, String winner) {
-            lastWinner = winner;
-            wonNanos = loop.nanoTime();
-            if (winner.equals(first)) {
-                return;
-            }
-            nodePool.moveHome(winner);
-            if (first.equals(leader)) {
-                slowLeader = leader;
-                slowUntil = wonNanos + NodePool.AVOID_TIME.toNanos();
-                leader = "";
-            }
-        }
+    private void won(String winner) {
+        lastWinner = winner;
+        wonNanos = loop.nanoTime();
     }
 }

@@ -5,6 +5,7 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.LagAwareTimer;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.client.internal.routing.Route;
 import dev.muster.v1.Reason;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeStream<Q, R> {
     private final EventLoop loop;
-    private final String address;
+    private final Route route;
     private final BiConsumer<NodeStream<Q, R>, R> onFrame;
     private final BiConsumer<NodeStream<Q, R>, CallFailure> onEnd;
     private Runnable onWritable = () -> {};
@@ -38,11 +39,11 @@ public final class NodeStream<Q, R> {
 
     public NodeStream(
             EventLoop loop,
-            String address,
+            Route route,
             BiConsumer<NodeStream<Q, R>, R> onFrame,
             BiConsumer<NodeStream<Q, R>, CallFailure> onEnd) {
         this.loop = loop;
-        this.address = address;
+        this.route = route;
         this.onFrame = onFrame;
         this.onEnd = onEnd;
     }
@@ -53,7 +54,11 @@ public final class NodeStream<Q, R> {
     }
 
     public String address() {
-        return address;
+        return route.address();
+    }
+
+    public Route route() {
+        return route;
     }
 
     /** Starts the call. {@code start} passes the observer to a stub. */
@@ -97,7 +102,7 @@ public final class NodeStream<Q, R> {
             extension = extension.plus(time);
             expectFrameWithin(time);
         } else {
-            String message = "nothing from " + address + " for " + time.toMillis() + " ms";
+            String message = "nothing from " + address() + " for " + time.toMillis() + " ms";
             fail(new CallFailure(ErrorMapper.error(Reason.REASON_UNAVAILABLE, message), false, true));
         }
     }
@@ -105,6 +110,11 @@ public final class NodeStream<Q, R> {
     /** Returns the options for a call whose node does not count as silent while parts of a long frame arrive. */
     public CallOptions allowLongFrames() {
         return CallOptions.DEFAULT.withStreamTracerFactory(new ProgressTracer(() -> {}, () -> hasProgress = true));
+    }
+
+    /** Returns whether parts of a long frame are arriving. */
+    public boolean isReceiving() {
+        return hasProgress || !extension.isZero();
     }
 
     /** Returns the additional time that the current frame got because of its length. */
@@ -181,7 +191,7 @@ public final class NodeStream<Q, R> {
         @Override
         public void onCompleted() {
             loop.execute(() -> fail(new CallFailure(
-                    ErrorMapper.error(Reason.REASON_UNAVAILABLE, address + " ended the stream"), true, true)));
+                    ErrorMapper.error(Reason.REASON_UNAVAILABLE, address() + " ended the stream"), true, true)));
         }
     }
 }

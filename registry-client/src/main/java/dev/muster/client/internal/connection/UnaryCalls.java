@@ -9,6 +9,9 @@ import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.routing.Route;
+import dev.muster.client.internal.routing.Router;
+import dev.muster.client.internal.routing.Traffic;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
@@ -64,7 +67,7 @@ public final class UnaryCalls {
     private final ClusterIdentityCheck guard;
     private final LeaderCalls leader;
     private final DirectWrites writes;
-    private final HedgedCall.Route toHome = new ToHome();
+    private final Router router;
 
     /** This field and those below are confined to the event loop. */
     private final Set<Call<?, ?>> activeCalls = new LinkedHashSet<>();
@@ -92,6 +95,7 @@ public final class UnaryCalls {
         this.guard = new ClusterIdentityCheck(home, nodePool);
         this.loop = loop;
         this.nodePool = nodePool;
+        this.router = nodePool.router();
         this.timeout = timeout;
         this.random = random;
         this.leader = new LeaderCalls(loop, nodePool, this, guard);
@@ -201,7 +205,7 @@ public final class UnaryCalls {
     }
 
     private HedgedCall.Plan plan(long deadlineNanos) {
-        return new HedgedCall.Plan(toHome, loop.nanoTime(), deadlineNanos);
+        return new HedgedCall.Plan(nodePool.home(), winner -> {}, loop.nanoTime(), deadlineNanos);
     }
 
     <R> CompletableFuture<R> hedge(HedgedCall.Plan plan, Function<Node, CompletableFuture<R>> operation) {
@@ -259,20 +263,6 @@ public final class UnaryCalls {
         return call.answer;
     }
 
-    private final class ToHome implements HedgedCall.Route {
-        @Override
-        public String first() {
-            return nodePool.home();
-        }
-
-        @Override
-        public void won(String first, String winner) {
-            if (!winner.equals(first)) {
-                nodePool.moveHome(winner);
-            }
-        }
-    }
-
     /** One call with its attempts. Confined to the event loop. */
     private final class Call<Q, R> {
         private final MethodDescriptor<Q, R> method;
@@ -297,7 +287,10 @@ public final class UnaryCalls {
         /** The node of the current attempt. The next one begins after the end of this one. */
         private String address = "";
 
+        private @Nullable Route route;
         private @Nullable ClientCall<?, ?> current;
+        private final Traffic traffic = new Traffic(this::abandonAttempt);
+        private boolean isAbandoned;
 
         /** The node of the next attempt, once a node has had no memory for this call. */
         private @Nullable String detour;
@@ -328,13 +321,41 @@ public final class UnaryCalls {
                             current.cancel("the caller has given up", null);
                         }
                         if (value != null) {
-                            nodePool.answered(address);
+                            router.served(traffic);
+                            if (!read) {
+                                router.written(route());
+                            }
+                            nodePool.answered(route());
                             unreachable.clear();
                             answeredAddress = address;
                             answeredNanos = loop.nanoTime();
                         }
+                        router.ended(traffic);
+                        if (value instanceof StatusResponse status
+                                && (isStep || fixedAddress == null)
+                                && guard.includes(status)) {
+                            router.leaderNamed(route(), status.getLeaderAddress(), status.getTerm());
+                        }
                     }));
             attempt();
+        }
+
+        private Route route() {
+            return Objects.requireNonNull(route);
+        }
+
+        /** Whether the router may end an attempt early. Other reads may take long at a healthy node. */
+        private boolean isMovable() {
+            return fixedAddress == null && (write.hasKey() || request instanceof StatusRequest);
+        }
+
+        /** The next attempt follows the end of this one: only then is it certain whether the request was sent. */
+        private void abandonAttempt() {
+            backoff.reset();
+            if (current != null) {
+                isAbandoned = true;
+                current.cancel("the client uses another node or leader", null);
+            }
         }
 
         private boolean isWithdrawn() {
@@ -399,14 +420,20 @@ public final class UnaryCalls {
         }
 
         private void otherClusterAnswered(Reason reason) {
-            nodePool.requestRefused(address);
             String message =
                     "the node at " + address + " belongs to a cluster that was replaced, or to another one than the"
                             + " session and the views of this client; start the nodes of its cluster, or restart this process";
+            nodePool.failed(
+                    route(), new CallFailure(ErrorMapper.error(Reason.REASON_WRONG_CLUSTER, message), true, true));
             attemptFailed(new CallFailure(ErrorMapper.error(reason, message), true, true));
         }
 
         private <S, A> void send(MethodDescriptor<S, A> called, S message, Duration limit, StreamObserver<A> observer) {
+            route = router.route(traffic, address);
+            isAbandoned = false;
+            if (isMovable()) {
+                router.awaits(traffic, Duration.ZERO);
+            }
             CallOptions options = CallOptions.DEFAULT
                     .withDeadline(loop.deadlineAfter(limit))
                     .withStreamTracerFactory(new ProgressTracer(() -> sent = true, () -> hasLongAnswer = true));
@@ -433,10 +460,10 @@ public final class UnaryCalls {
 
         private Channel channel() {
             if (!waits) {
-                return nodePool.channel(address);
+                return nodePool.channel(route());
             }
             leaveLane();
-            lane = nodePool.channels(address).enter();
+            lane = nodePool.channels(route()).enter();
             return lane.channel();
         }
 
@@ -464,18 +491,26 @@ public final class UnaryCalls {
             if (sent) {
                 write.failed(address, failure);
             }
+            if (isAbandoned && !failure.answered()) {
+                attempt();
+                return;
+            }
             // A node that lacks the method has answered, too. The hedged call goes on there with another one.
             if (failure.answered() || (isStep && failure.error().getReason() == Reason.REASON_UNSUPPORTED)) {
                 lastAnswer = failure;
                 unreachable.clear();
-                nodePool.answered(address);
+                nodePool.answered(route());
+                router.leaderNamed(
+                        route(), failure.error().getLeader(), failure.error().getTerm());
                 if (isNodeSpecific(failure)) {
-                    nodePool.requestRefused(address);
+                    nodePool.failed(route(), failure);
+                } else if (failure.error().getRetryAfterMillis() > 0) {
+                    router.ended(traffic);
                 }
             } else {
                 unreachable.add(address);
                 guard.connectionFailed(address);
-                nodePool.connectionFailed(address, failure);
+                nodePool.failed(route(), failure);
             }
             Optional<MusterException> mismatch = nodePool.tlsMismatch();
             if (mismatch.isPresent() && fixedAddress == null && !failure.delivered()) {
@@ -509,7 +544,7 @@ public final class UnaryCalls {
             if (fixedAddress == null && (error.getTryAnotherNode() || (detour != null && requested.isZero()))) {
                 long now = loop.nanoTime();
                 fullUntil.put(address, now + requested.toNanos());
-                detour = nodePool.nextAfter(address);
+                detour = router.nodes().nextAfter(address);
                 requested = Duration.ofNanos(fullUntil.getOrDefault(detour, now) - now);
             }
             return requested.compareTo(pause) > 0 ? requested : pause;

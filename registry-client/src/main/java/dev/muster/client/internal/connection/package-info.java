@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Which node and which cluster a client talks to. {@code NodePool} selects a node, {@code Discovery} finds more of them, and
+ * The connections of a client. {@code NodePool} opens those that the router selects, {@code Discovery} finds more nodes, and
  * {@code HomeCluster} decides when the client moves to another cluster. {@code UnaryCalls} and {@code NodeStream} carry the calls.
  */
 @NullMarked

@@ -10,12 +10,12 @@ import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.client.internal.routing.Times;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventsGrpc;
 import dev.muster.v1.Reason;
 import dev.muster.v1.TailEventsRequest;
 import dev.muster.v1.TailEventsResponse;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -32,8 +32,6 @@ import org.slf4j.LoggerFactory;
  * rest is confined to the event loop.
  */
 final class EventFeed implements EventStream {
-    /** Three frames are missing. The stream is then considered dead, even if its connection is still open. */
-    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(9);
 
     private static final Logger LOG = LoggerFactory.getLogger(EventFeed.class);
 
@@ -98,11 +96,11 @@ final class EventFeed implements EventStream {
         if (!finished) {
             retryTimer = null;
             NodeStream<TailEventsRequest, TailEventsResponse> next =
-                    new NodeStream<>(loop, nodePool.home(), this::frameReceived, this::streamEnded);
+                    new NodeStream<>(loop, nodePool.route(nodePool.home()), this::frameReceived, this::streamEnded);
             stream = next;
-            next.open(observer -> EventsGrpc.newStub(nodePool.channel(next.address()))
+            next.open(observer -> EventsGrpc.newStub(nodePool.channel(next.route()))
                     .tail(request.toBuilder().setResumeToken(receivedToken).build(), observer));
-            next.expectFrameWithin(SILENCE_TIMEOUT);
+            next.expectFrameWithin(Times.SILENCE_TIMEOUT);
         }
     }
 
@@ -146,7 +144,7 @@ final class EventFeed implements EventStream {
             deliver(frame);
             // The silence of the node counts from now on, without the time in the listener.
             loop.execute(() -> {
-                from.expectFrameWithin(SILENCE_TIMEOUT);
+                from.expectFrameWithin(Times.SILENCE_TIMEOUT);
                 from.requestNext();
             });
         });
@@ -159,11 +157,7 @@ final class EventFeed implements EventStream {
             finish(ErrorMapper.exception(failure.error()));
             return;
         }
-        if (failure.answered()) {
-            nodePool.requestRefused(from.address());
-        } else {
-            nodePool.connectionFailed(from.address(), failure);
-        }
+        nodePool.failed(from.route(), failure);
         retryTimer = loop.schedule(backoff.next(), this::start);
     }
 

@@ -18,6 +18,9 @@ public final class LagAwareTimer implements EventLoop.Timer {
     /** Timers are late by less than this on a machine that is merely busy. */
     private static final Duration MIN_LAG = Duration.ofMillis(25);
 
+    /** After a single pause, this is enough to read what has arrived meanwhile. */
+    static final Duration GRACE = Duration.ofMillis(100);
+
     private final EventLoop loop;
     private final Duration delay;
     private final Runnable task;
@@ -31,20 +34,20 @@ public final class LagAwareTimer implements EventLoop.Timer {
         this.latestNanos = loop.nanoTime() + delay.plus(MAX_EXTENSION).toNanos();
     }
 
-    /** Runs the task after the delay. The delay begins again if the lag of the loop can explain that nothing happened within it. */
+    /** Runs the task after the delay. A late timer waits for a moment, and for the whole delay if it is late again. */
     public static EventLoop.Timer start(EventLoop loop, Duration delay, Runnable task) {
         LagAwareTimer timer = new LagAwareTimer(loop, delay, task);
-        timer.schedule();
+        timer.schedule(delay, false);
         return timer;
     }
 
-    private void schedule() {
-        long due = loop.nanoTime() + delay.toNanos();
-        current = loop.schedule(delay, () -> {
+    private void schedule(Duration time, boolean wasLate) {
+        long due = loop.nanoTime() + time.toNanos();
+        current = loop.schedule(time, () -> {
             long now = loop.nanoTime();
-            boolean lags = now - due > Math.max(MIN_LAG.toNanos(), delay.toNanos() / PASSES);
+            boolean lags = now - due > Math.max(MIN_LAG.toNanos(), time.toNanos() / PASSES);
             if (lags && now - latestNanos < 0) {
-                schedule();
+                schedule(wasLate ? delay : Duration.ofNanos(Math.min(now - due, GRACE.toNanos())), true);
             } else {
                 task.run();
             }

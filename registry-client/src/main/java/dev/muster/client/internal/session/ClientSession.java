@@ -8,13 +8,15 @@ import dev.muster.client.internal.connection.ConnectionMonitor;
 import dev.muster.client.internal.connection.HomeCluster;
 import dev.muster.client.internal.connection.NodePool;
 import dev.muster.client.internal.connection.NodeStream;
-import dev.muster.client.internal.connection.Rehoming;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
-import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.routing.Route;
+import dev.muster.client.internal.routing.Router;
+import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.Traffic;
 import dev.muster.encoded.v1.EncodedServerFrame;
 import dev.muster.v1.ClientFrame;
 import dev.muster.v1.ClientHello;
@@ -31,14 +33,12 @@ import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * deliver.
  *
  * <p><b>End of a stream.</b> When a stream ends, for example because of a new leader, a lost connection or a silent
- * node, the session continues in the next stream, at the node that {@link LeaderRoute} selects. The first retry is immediate,
+ * node, the session continues in the next stream, at the node that the {@link Router} selects. The first retry is immediate,
  * later ones use backoff. Only an answer resets the backoff, not an open stream.
  *
  * <p><b>Loss of the session.</b> The session is lost when its lease expires or the client leaves its {@link HomeCluster}.
@@ -64,28 +64,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Silence.</b> The client sends a keep-alive at every third of the lease time. If the previous keep-alive is then
  * still unanswered and nothing else has arrived, it changes to another stream, with a third of the lease time left.
- * While an answer is due, {@link SilentLeaderProbe} asks other nodes much earlier whether there is a new leader, or
- * whether only the connection is broken.
+ * The router knows when an answer is due, and usually moves the session much earlier.
  */
 public final class ClientSession {
     private static final MethodDescriptor<ClientFrame, EncodedServerFrame> OPEN =
             MessageMapper.withResponseType(SessionsGrpc.getOpenMethod(), EncodedServerFrame.getDefaultInstance());
 
-    static final Duration MIN_HELLO_TIMEOUT = Duration.ofMillis(500);
-    static final Duration MAX_HELLO_TIMEOUT = Duration.ofSeconds(3);
-
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
-
-    /** Errors that concern the session, not the node. The next stream may use the same node. */
-    private static final Set<Reason> SESSION_ERRORS = EnumSet.of(
-            Reason.REASON_SESSION_UNKNOWN,
-            Reason.REASON_STALE_GENERATION,
-            Reason.REASON_OUT_OF_SEQUENCE,
-            Reason.REASON_STALE_TERM);
-
-    /** Errors with which a healthy node ends the stream when the leader changes. */
-    private static final Set<Reason> ELECTION_ERRORS =
-            EnumSet.of(Reason.REASON_NOT_LEADER, Reason.REASON_UNAVAILABLE, Reason.REASON_UNKNOWN_OUTCOME);
 
     private final EventLoop loop;
     private final NodePool nodePool;
@@ -95,15 +80,13 @@ public final class ClientSession {
     private final ClientOptions options;
     private final Backoff backoff;
 
-    private final Function<String, CompletableFuture<String>> fetchLeader;
     private final Consumer<List<Member>> onMembers;
 
     private final SessionRequests requests;
-    private final SilentLeaderProbe leaderProbe;
     private final StreamFailures failures;
     private final SessionLease lease;
-    private final LeaderRoute route;
-    private final Rehoming rehoming;
+    private final Router router;
+    private final Traffic traffic = new Traffic(this::reconnect);
     private final Set<SessionListener> listeners = new LinkedHashSet<>();
 
     private Phase phase = Phase.IDLE;
@@ -111,8 +94,8 @@ public final class ClientSession {
     private EventLoop.@Nullable Timer retryTimer;
     private long id;
     private long generation;
-    /** The last node that has accepted a stream; empty after it was left. */
-    private String workingAddress = "";
+    /** Whether no caller waited when the current pause began. */
+    private boolean pausesIdly;
 
     private HistoryId history = HistoryId.NONE;
     /** What the current stream has reported; empty with nodes of earlier releases. */
@@ -138,58 +121,32 @@ public final class ClientSession {
     }
 
     /**
-     * {@code readFallback} receives, on the event loop, lookups that the session cannot answer. {@code fetchLeader}
-     * asks the node at an address for the address of the leader. {@code onMembers} receives the members each time that a
-     * node confirms them.
+     * {@code readFallback} receives, on the event loop, lookups that the session cannot answer. {@code onMembers}
+     * receives the members each time that a node confirms them.
      */
     public ClientSession(
             EventLoop loop,
             NodePool nodePool,
             HomeCluster cluster,
             ConnectionMonitor monitor,
-            Rehoming rehoming,
             ClientOptions options,
             RandomGenerator random,
             Duration readTimeout,
             Consumer<PendingRead> readFallback,
-            Function<String, CompletableFuture<String>> fetchLeader,
             Consumer<List<Member>> onMembers) {
         this.loop = loop;
         this.nodePool = nodePool;
         this.cluster = cluster;
         this.monitor = monitor;
-        this.rehoming = rehoming;
+        this.router = nodePool.router();
         this.credentialExpiry = new CredentialExpiry(loop, CredentialExpiry::log);
         this.options = options;
         this.backoff = new Backoff(random, () -> nodePool.addresses().size());
-        this.route = new LeaderRoute(loop, random);
         this.lease = new SessionLease(loop, options.sessionTtl());
         this.failures = new StreamFailures(nodePool::addresses);
-        this.fetchLeader = fetchLeader;
         this.onMembers = onMembers;
         this.requests = new SessionRequests(
                 loop, options.requestTimeout(), readTimeout, readFallback, failures::suffix, new RequestOwner());
-        this.leaderProbe = new SilentLeaderProbe(
-                loop,
-                nodePool,
-                fetchLeader,
-                this::isAnswerDue,
-                route::expectsSlowAnswers,
-                this::urgency,
-                new SilentLeaderProbe.Moves() {
-                    @Override
-                    public void toLeader(String leader) {
-                        if (stream != null) {
-                            nodePool.requestRefused(stream.address());
-                        }
-                        moveToLeader(leader);
-                    }
-
-                    @Override
-                    public void toForwardingNode(String node) {
-                        moveToForwardingNode(node);
-                    }
-                });
         cluster.addListener(new ClusterListener());
     }
 
@@ -265,7 +222,7 @@ public final class ClientSession {
         acceptRequests();
         phase = Phase.CLOSED;
         cancel(retryTimer);
-        leaderProbe.close();
+        router.ended(traffic);
         credentialExpiry.close();
         monitor.closed(ConnectionMonitor.Stream.SESSION);
         List<PendingWrite> unanswered = requests.close();
@@ -281,7 +238,8 @@ public final class ClientSession {
 
     private void acceptRequests() {
         requests.accept(phase == Phase.OPEN);
-        if (phase == Phase.IDLE && requests.hasUnsentWrites()) {
+        boolean rests = phase == Phase.IDLE || (phase == Phase.BACKING_OFF && pausesIdly);
+        if (rests && requests.hasUnsentWrites()) {
             connect();
         }
         sendPending();
@@ -334,20 +292,20 @@ public final class ClientSession {
     private void connect() {
         cancel(retryTimer);
         phase = Phase.CONNECTING;
-        String address = route.wantsLeader() ? nodePool.leaderAddress() : nodePool.home();
+        Route route = router.routeSession(traffic);
         generation = id == 0 ? 1 : generation + 1;
         lease.helloSent();
         errorAfterKeepAlive = null;
         members = List.of();
         NodeStream<ClientFrame, EncodedServerFrame> opened =
-                new NodeStream<>(loop, address, this::frameReceived, this::streamEnded);
+                new NodeStream<>(loop, route, this::frameReceived, this::streamEnded);
         stream = opened;
         opened.onWritable(this::sendPending);
         opened.open(observer -> ClientCalls.asyncBidiStreamingCall(
-                nodePool.channel(address).newCall(OPEN, CallOptions.DEFAULT), observer));
+                nodePool.channel(route).newCall(OPEN, CallOptions.DEFAULT), observer));
         opened.send(hello());
         opened.expectFrameWithin(helloTimeout());
-        leaderProbe.answerExpected(address);
+        reportWait();
     }
 
     private ClientFrame hello() {
@@ -364,23 +322,23 @@ public final class ClientSession {
     }
 
     private Duration helloTimeout() {
-        Duration third = lease.ttl().dividedBy(3);
-        return third.compareTo(MIN_HELLO_TIMEOUT) < 0
-                ? MIN_HELLO_TIMEOUT
-                : third.compareTo(MAX_HELLO_TIMEOUT) > 0 ? MAX_HELLO_TIMEOUT : third;
+        return Times.clamp(lease.ttl().dividedBy(3), Times.MIN_HELLO_TIMEOUT, Times.HELLO_TIMEOUT);
     }
 
     private void frameReceived(NodeStream<ClientFrame, EncodedServerFrame> from, EncodedServerFrame frame) {
         lease.frameReceived();
-        leaderProbe.messageReceived();
+        router.heard(from.route());
         if (frame.hasHello() && phase == Phase.CONNECTING) {
             helloReceived(from, frame.getHello());
         }
         for (int i = 0; i < frame.getRepliesCount() && from.isOpen(); i++) {
             requests.replyReceived(frame.getReplies(i));
         }
-        if (route.requestsAnswered(frame.getRepliesCount())) {
-            returnToLeader(from);
+        // While requests wait, only their answers prove that the route works.
+        boolean progress = frame.getRepliesCount() > 0 || (!frame.hasEnd() && !hasRequests());
+        if (progress && from.isOpen() && errorAfterKeepAlive == null) {
+            router.served(traffic);
+            router.requestsAnswered(frame.getRepliesCount());
         }
         for (ReplacedInstance replaced : frame.getReplacedList()) {
             List.copyOf(listeners).forEach(listener -> listener.instanceReplaced(replaced));
@@ -422,14 +380,8 @@ public final class ClientSession {
         }
         id = hello.getSession();
         history = new HistoryId(hello.getClusterId(), hello.getHeader().getEpochId());
-        nodePool.leaderReported(hello.getLeader());
-        if (route.redirects(route.wantsLeader() && isOtherUsableNode(hello.getLeader(), from.address()))) {
-            from.cancel();
-            connect();
-            return;
-        }
         phase = Phase.OPEN;
-        workingAddress = from.address();
+        router.sessionAccepted(from.route(), hello.getLeader(), hello.getTerm());
         failures.accepted();
         monitor.works(ConnectionMonitor.Stream.SESSION, from.address());
         credentialExpiry.remains(hello.hasCredentialMillis() ? Duration.ofMillis(hello.getCredentialMillis()) : null);
@@ -443,10 +395,6 @@ public final class ClientSession {
         return listeners.stream().filter(SessionListener::isRegistered).count();
     }
 
-    private boolean isOtherUsableNode(String leader, String currentAddress) {
-        return !leader.isEmpty() && !leader.equals(currentAddress) && leader.equals(nodePool.leaderAddress());
-    }
-
     private void endStream(Error error) {
         if (stream != null) {
             stream.fail(new CallFailure(error, true, true));
@@ -457,22 +405,23 @@ public final class ClientSession {
         backoff.reset();
         failures.clear();
         cluster.served();
-        leaderProbe.progressMade();
-        route.progressMade();
     }
 
     private void streamEnded(NodeStream<ClientFrame, EncodedServerFrame> from, CallFailure failure) {
         LOG.debug("session {}: the stream to {} ended: {}", id, from.address(), failure.error());
         failures.add(from.address(), failure);
         stream = null;
-        route.streamEnded();
         requests.streamEnded();
-        reportFailure(from.address(), failure);
         monitor.failed(ConnectionMonitor.Stream.SESSION, from.address(), failure);
         // The end of an open stream may only mean that its token is older than the one of the next stream.
         boolean refused = phase == Phase.CONNECTING && failure.isRefusal() && failures.isRefusedEverywhere();
         phase = Phase.BACKING_OFF;
-        retryTimer = loop.schedule(nextPause(), this::connect);
+        pausesIdly = !hasRequests();
+        reportWait();
+        Duration pause = router.sessionFailed(from.route(), failure, nodePool.isConnected(from.route()), lease.ttl())
+                .plus(backoff.next());
+        // The lease has to be renewed in time.
+        retryTimer = loop.schedule(Times.clamp(pause, Duration.ZERO, lease.ttl().dividedBy(4)), this::connect);
         if (failures.endSession(failure.error().getReason())) {
             loseSession(failure.error());
         } else if (refused) {
@@ -485,74 +434,24 @@ public final class ClientSession {
         List.copyOf(listeners).forEach(listener -> listener.sessionRefused(refusal));
     }
 
-    private boolean isAnswerDue() {
-        return phase == Phase.CONNECTING || (phase == Phase.OPEN && !requests.isAllAnswered());
+    private boolean hasRequests() {
+        return !requests.isAllAnswered() || !requests.isIdle();
     }
 
-    /** Returns whether the session can wait at its node for a new leader, and still renew its lease at another node afterwards. */
-    private boolean awaitsElection() {
-        Duration needed = helloTimeout().plus(lease.ttl().dividedBy(8));
-        return workingAddress.equals(nodePool.home())
-                && route.mayAwaitElection(requests.isIdle())
-                && lease.validity().isValid(loop.nanoTime() + needed.toNanos());
-    }
-
-    private SilentLeaderProbe.Urgency urgency() {
-        if (route.wantsLeader()) {
-            return SilentLeaderProbe.Urgency.HIGH;
+    /** Tells the router if an answer is due, and how urgently. */
+    private void reportWait() {
+        if (phase == Phase.IDLE || phase == Phase.CLOSED) {
+            return;
         }
-        return requests.isIdle() && awaitsElection() ? SilentLeaderProbe.Urgency.NONE : SilentLeaderProbe.Urgency.LOW;
-    }
-
-    /** Moves a busy session to the node at this address, which may be the new leader. */
-    public void moveToLeader(String leader) {
-        if (route.wantsLeader() && stream != null && !stream.address().equals(leader)) {
-            endStream(ErrorMapper.error(Reason.REASON_NOT_LEADER, "another node leads: " + leader).toBuilder()
-                    .setLeader(leader)
-                    .build());
-        }
-    }
-
-    private void moveToForwardingNode(String node) {
-        NodeStream<ClientFrame, EncodedServerFrame> silent = stream;
-        if (silent != null) {
-            silent.fail(unanswered("no answer from " + silent.address() + ", while " + node + " knows a leader"));
-            nodePool.moveHome(node);
-        }
-    }
-
-    private static CallFailure unanswered(String message) {
-        return new CallFailure(ErrorMapper.error(Reason.REASON_UNAVAILABLE, message), false, true);
-    }
-
-    /** Limits the pause, because the lease has to be renewed in time. */
-    private Duration nextPause() {
-        Duration pause = backoff.next()
-                .plus(requests.isIdle() && awaitsElection() ? route.idlePause(lease.ttl()) : Duration.ZERO);
-        Duration max = lease.ttl().dividedBy(4);
-        return pause.compareTo(max) < 0 ? pause : max;
-    }
-
-    private void reportFailure(String address, CallFailure failure) {
-        Error error = failure.error();
-        if (!failure.answered()) {
-            workingAddress = "";
-            nodePool.connectionFailed(address, failure);
-        } else if (!SESSION_ERRORS.contains(error.getReason())) {
-            boolean namesLeader = error.getReason() == Reason.REASON_NOT_LEADER
-                    && nodePool.isUsable(error.getLeader())
-                    && !address.equals(error.getLeader());
-            boolean keepsHome =
-                    route.wantsLeader() ? namesLeader : ELECTION_ERRORS.contains(error.getReason()) && awaitsElection();
-            if (!keepsHome) {
-                workingAddress = "";
-                nodePool.requestRefused(address);
-            }
-            nodePool.leaderReported(error.getLeader());
+        if (hasRequests()) {
+            router.awaits(traffic, Duration.ZERO);
+        } else if (phase != Phase.OPEN || !lease.isAcknowledged()) {
+            router.awaits(traffic, lease.slack());
         }
     }
 
     private void loseSession(Error cause) {
+        pausesIdly = false;
         if (id != 0) {
             LOG.info("session {} is lost: {}", id, cause.getMessage());
         }
@@ -568,6 +467,7 @@ public final class ClientSession {
         if (!requests.hasUnsentWrites() && listeners.isEmpty()) {
             cancel(retryTimer);
             phase = Phase.IDLE;
+            router.ended(traffic);
             monitor.closed(ConnectionMonitor.Stream.SESSION);
         }
         sent.forEach(write -> write.fail("the session ended before the registry answered"));
@@ -577,21 +477,14 @@ public final class ClientSession {
 
     private void sendPending() {
         NodeStream<ClientFrame, EncodedServerFrame> to = stream;
-        if (phase != Phase.OPEN || to == null) {
-            return;
-        }
-        boolean answerWasDue = isAnswerDue();
-        while (to.isReady()) {
+        while (phase == Phase.OPEN && to != null && to.isReady()) {
             ClientFrame.Builder frame = ClientFrame.newBuilder();
             if (!requests.fill(frame, history)) {
-                return;
+                break;
             }
             to.send(frame.build());
-            if (!answerWasDue) {
-                leaderProbe.answerExpected(to.address());
-                answerWasDue = true;
-            }
         }
+        reportWait();
     }
 
     // ---- keep-alives ------------------------------------------------------------------------------------------------
@@ -610,6 +503,7 @@ public final class ClientSession {
                 .setAckBelow(requests.ackBelow())
                 .build());
         loop.schedule(interval, () -> sendKeepAlive(to));
+        reportWait();
     }
 
     private void keepAliveAcknowledged(NodeStream<ClientFrame, EncodedServerFrame> from, int unknownLeases) {
@@ -622,36 +516,21 @@ public final class ClientSession {
             resetFailures();
         }
         lease.acknowledged().ifPresent(roundTrip -> {
-            route.keepAliveAnswered(roundTrip);
+            router.keepAliveAnswered(roundTrip);
             listeners.forEach(SessionListener::keepAliveAcknowledged);
         });
         if (errorAfterKeepAlive != null) {
             endStream(errorAfterKeepAlive);
-        } else if (route.wantsLeader()) {
-            returnToLeader(from);
-        } else if (!route.isRecovering()) {
-            rehoming.check(from, () -> reconnect(from));
         }
     }
 
-    private void reconnect(NodeStream<ClientFrame, EncodedServerFrame> working) {
-        working.cancel();
-        requests.streamEnded();
+    private void reconnect() {
+        if (stream != null) {
+            stream.cancel();
+            requests.streamEnded();
+        }
+        backoff.reset();
         connect();
-    }
-
-    /** Leaves a node that only forwards the session as soon as the leader can be reached again. */
-    private void returnToLeader(NodeStream<ClientFrame, EncodedServerFrame> from) {
-        String leader = nodePool.reportedLeader();
-        if (!leader.equals(from.address()) && nodePool.isUsable(leader) && !route.isRecovering()) {
-            Futures.whenDone(
-                    fetchLeader.apply(leader),
-                    (named, failure) -> loop.execute(() -> {
-                        if (from == stream && leader.equals(named)) {
-                            moveToLeader(leader);
-                        }
-                    }));
-        }
     }
 
     private static void cancel(EventLoop.@Nullable Timer timer) {

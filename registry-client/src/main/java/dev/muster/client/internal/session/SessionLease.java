@@ -2,6 +2,7 @@
 package dev.muster.client.internal.session;
 
 import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.routing.Times;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -20,6 +21,8 @@ final class SessionLease {
     private final ArrayDeque<Long> keepAlives = new ArrayDeque<>();
 
     private boolean silentSinceKeepAlive;
+    /** When the last request was sent that has granted or renewed the lease. */
+    private long renewedNanos;
 
     /** {@code ttl} is the time to live that the client requests. */
     SessionLease(EventLoop loop, Duration ttl) {
@@ -36,6 +39,13 @@ final class SessionLease {
         return validity;
     }
 
+    /** Returns the time until a renewal becomes urgent. */
+    Duration slack() {
+        long now = loop.nanoTime();
+        long reserve = Math.min(Times.LEASE_RESERVE.toNanos(), ttl.toNanos() / 2);
+        return validity.isValid(now) ? ttl.minusNanos(now - renewedNanos + reserve) : Duration.ZERO;
+    }
+
     /** The client sends the first frame of a stream. */
     void helloSent() {
         helloNanos = loop.nanoTime();
@@ -46,6 +56,7 @@ final class SessionLease {
     /** The registry has granted a new lease to the current stream. */
     void granted(Duration granted) {
         ttl = granted;
+        renewedNanos = helloNanos;
         validity = new SessionValidity(helloNanos, ttl);
     }
 
@@ -80,6 +91,7 @@ final class SessionLease {
             return Optional.empty();
         }
         validity.extend(sent, ttl);
+        renewedNanos = sent;
         return Optional.of(Duration.ofNanos(loop.nanoTime() - sent));
     }
 }

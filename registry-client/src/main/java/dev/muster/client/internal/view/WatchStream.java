@@ -7,13 +7,16 @@ import dev.muster.client.internal.connection.ConnectionMonitor;
 import dev.muster.client.internal.connection.HomeCluster;
 import dev.muster.client.internal.connection.NodePool;
 import dev.muster.client.internal.connection.NodeStream;
-import dev.muster.client.internal.connection.Rehoming;
+import dev.muster.client.internal.connection.Probes;
 import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.routing.Router;
+import dev.muster.client.internal.routing.Times;
+import dev.muster.client.internal.routing.Traffic;
 import dev.muster.client.internal.view.ServiceListCopy.FrameResult;
 import dev.muster.status.Details;
 import dev.muster.v1.Error;
@@ -60,13 +63,6 @@ import org.slf4j.LoggerFactory;
  * therefore receives fewer and larger deltas instead of a growing queue.
  */
 public final class WatchStream {
-    /** Several progress frames are missing. The stream is then considered dead, even if its connection is still open. */
-    static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(9);
-    /** How late a progress frame may be while another node could serve the views. */
-    static final Duration PROGRESS_GRACE = Duration.ofMillis(1_200);
-
-    /** Covers the connection and the first frame. */
-    static final Duration HELLO_TIMEOUT = Duration.ofSeconds(3);
 
     /**
      * The pause before a view is requested again that the node refused for lack of capacity or of a permission. Many
@@ -74,25 +70,18 @@ public final class WatchStream {
      */
     static final Duration RESUBSCRIBE_PAUSE = Duration.ofSeconds(5);
 
-    /** A node whose state may be older is not current. A node with watches confirms its state each second, except in an election. */
-    static final Duration MAX_AGE = Duration.ofSeconds(8);
-    /** The time at an old node while another one may be current. The first lists arrive within it. */
-    static final Duration SHORT_STAY = Duration.ofMillis(500);
-    /** The time at a node that does not know its age, or at an old one if all are old. A progress frame arrives within it. */
-    static final Duration LONG_STAY = Duration.ofSeconds(6);
-
     private static final Logger LOG = LoggerFactory.getLogger(WatchStream.class);
 
     private final EventLoop loop;
     private final NodePool nodePool;
     private final HomeCluster cluster;
     private final ConnectionMonitor monitor;
-    private final Rehoming rehoming;
+    private final Router router;
+    private final Traffic traffic = new Traffic(this::move);
     private final String clientName;
     private final Backoff backoff;
     private final Set<LiveView> views = new LinkedHashSet<>();
     private final DeniedViews denied;
-    private final CapacityProbe capacityProbe;
 
     private @Nullable Stream stream;
     private EventLoop.@Nullable Timer retryTimer;
@@ -115,10 +104,9 @@ public final class WatchStream {
             UnaryCalls calls,
             HomeCluster cluster,
             ConnectionMonitor monitor,
-            Rehoming rehoming,
             String clientName,
             Backoff backoff) {
-        this.rehoming = rehoming;
+        this.router = nodePool.router();
         this.loop = loop;
         this.nodePool = nodePool;
         this.cluster = cluster;
@@ -131,8 +119,7 @@ public final class WatchStream {
                 RESUBSCRIBE_PAUSE,
                 request -> calls.readNode(nodePool.home(), RegistryGrpc.getLookupMethod(), request),
                 this::reopen);
-        this.capacityProbe = new CapacityProbe(loop, nodePool, this::reopen);
-        this.movedNanos = loop.nanoTime() - SILENCE_TIMEOUT.toNanos();
+        this.movedNanos = loop.nanoTime() - Times.SILENCE_TIMEOUT.toNanos();
         cluster.addListener(reason -> restartViews());
     }
 
@@ -142,7 +129,7 @@ public final class WatchStream {
             view.fail(ErrorMapper.clientClosed());
         } else if (views.add(view)) {
             view.setProblem(problem);
-            loop.schedule(HELLO_TIMEOUT, view::loadFromDisk);
+            loop.schedule(Times.HELLO_TIMEOUT, view::loadFromDisk);
             if (allNodesFailed()) {
                 view.loadFromDisk();
             }
@@ -182,6 +169,7 @@ public final class WatchStream {
     }
 
     private void closeStream() {
+        router.ended(traffic);
         monitor.closed(ConnectionMonitor.Stream.VIEWS);
         if (retryTimer != null) {
             retryTimer.cancel();
@@ -214,11 +202,8 @@ public final class WatchStream {
             movedNanos = loop.nanoTime();
         }
         stream = null;
-        if (failure.answered()) {
-            nodePool.requestRefused(from.address());
-        } else {
-            nodePool.connectionFailed(from.address(), failure);
-        }
+        nodePool.failed(from.route(), failure);
+        router.ended(traffic);
         failures++;
         problem = failure.exception(from.address());
         permittedViews().forEach(view -> view.setProblem(problem));
@@ -244,6 +229,13 @@ public final class WatchStream {
         reopen();
     }
 
+    /** A long list delays other answers on a thin link, and would never arrive if it began again each time. */
+    private void move() {
+        if (stream != null && !stream.node.isReceiving()) {
+            reopen();
+        }
+    }
+
     private void reopen() {
         if (stream != null) {
             stream.node.cancel();
@@ -263,14 +255,10 @@ public final class WatchStream {
                 .build();
     }
 
-    static boolean isCurrent(Header header) {
-        return header.getAgeMillis() >= 0 && header.getAgeMillis() <= MAX_AGE.toMillis();
-    }
-
     /** One stream to one node, with its subscriptions. */
     private final class Stream {
         private final NodeStream<WatchRequest, WatchResponse> node =
-                new NodeStream<>(loop, nodePool.home(), this::frameReceived, WatchStream.this::streamEnded);
+                new NodeStream<>(loop, router.routeViews(traffic), this::frameReceived, WatchStream.this::streamEnded);
         private final Map<Long, LiveView> viewsByWatchId = new HashMap<>();
         private final Map<LiveView, Long> watchIds = new LinkedHashMap<>();
         private final Set<LiveView> startedViews = new LinkedHashSet<>();
@@ -283,11 +271,11 @@ public final class WatchStream {
 
         void open() {
             node.open(observer -> ClientCalls.asyncBidiStreamingCall(
-                    nodePool.channel(node.address()).newCall(WatchGrpc.getOpenMethod(), node.allowLongFrames()),
+                    nodePool.channel(node.route()).newCall(WatchGrpc.getOpenMethod(), node.allowLongFrames()),
                     observer));
             node.send(hello());
             permittedViews().forEach(this::subscribe);
-            node.expectFrameWithin(HELLO_TIMEOUT);
+            node.expectFrameWithin(Times.HELLO_TIMEOUT);
         }
 
         void subscribe(LiveView view) {
@@ -318,6 +306,7 @@ public final class WatchStream {
         }
 
         private void frameReceived(NodeStream<WatchRequest, WatchResponse> from, WatchResponse response) {
+            router.heard(from.route());
             switch (response.getResponseCase()) {
                 case HELLO -> helloReceived(response.getHello());
                 case SNAPSHOT -> snapshot(response.getSnapshot());
@@ -327,25 +316,25 @@ public final class WatchStream {
                 case RESPONSE_NOT_SET -> LOG.debug("{} sent a frame of an unknown type", from.address());
             }
             if (leaveTimer == null) {
-                rehoming.check(from, WatchStream.this::reopen);
+                router.viewsWork();
             }
             from.expectFrameWithin(silenceTimeout());
             from.requestNext();
         }
 
-        /** All nodes may be overloaded, and each move adds to that. So moves are at least {@link #SILENCE_TIMEOUT} apart. */
+        /** All nodes may be overloaded, and each move adds to that. So moves are at least {@link Times#SILENCE_TIMEOUT} apart. */
         private Duration silenceTimeout() {
-            if (progressMillis <= 0 || nodePool.addresses().size() == 1) {
-                return SILENCE_TIMEOUT;
+            if (progressMillis <= 0) {
+                return Times.SILENCE_TIMEOUT;
             }
-            long untilNextMove = SILENCE_TIMEOUT.toNanos() - (loop.nanoTime() - movedNanos);
+            long untilNextMove = Times.SILENCE_TIMEOUT.toNanos() - (loop.nanoTime() - movedNanos);
             return Duration.ofNanos(
-                    Math.max(PROGRESS_GRACE.plusMillis(progressMillis).toNanos(), untilNextMove));
+                    Math.max(Times.PROGRESS_GRACE.plusMillis(progressMillis).toNanos(), untilNextMove));
         }
 
         private void checkAge(Header header) {
             boolean known = header.getAgeMillis() >= 0;
-            if (isCurrent(header)) {
+            if (Probes.isCurrent(header)) {
                 oldNodes = 0;
                 if (leaveTimer != null) {
                     leaveTimer.cancel();
@@ -354,7 +343,7 @@ public final class WatchStream {
             } else if (leaveTimer == null) {
                 oldNodes++;
                 boolean hurry = known && oldNodes < nodePool.addresses().size();
-                leaveTimer = loop.schedule(hurry ? SHORT_STAY : LONG_STAY, this::leave);
+                leaveTimer = loop.schedule(hurry ? Times.SHORT_STAY : Times.LONG_STAY, this::leave);
             }
         }
 
@@ -457,7 +446,7 @@ public final class WatchStream {
                 view.setProblem(refused);
                 loop.schedule(RESUBSCRIBE_PAUSE, () -> resubscribe(view));
                 if (error.getTryAnotherNode()) {
-                    capacityProbe.search(node, hello());
+                    router.viewRefused();
                 }
             }
         }

@@ -45,7 +45,11 @@ class DiscoveryTest {
         members(member(node.address(), "disk-1"), member(other.address(), "disk-2"));
         other.status = request -> {
             checks.incrementAndGet();
-            return StatusResponse.newBuilder().setStorageId("disk-2").build();
+            return StatusResponse.newBuilder()
+                    .setStorageId("disk-2")
+                    .setClusterId(FakeSession.CLUSTER)
+                    .setLeaderAddress(other.address())
+                    .build();
         };
     }
 

@@ -27,7 +27,16 @@ final class LagAwareTimerTest {
     }
 
     @Test
-    void delayBeginsAgainAfterAPause() {
+    void pauseAddsOnlyAMomentToItsOwnLength() {
+        wakeLate(Duration.ofSeconds(1));
+        assertThat(runs).hasValue(0);
+        loop.advance(LagAwareTimer.GRACE);
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void delayBeginsAgainIfTheLagLasts() {
+        wakeLate(Duration.ofSeconds(1));
         wakeLate(Duration.ofSeconds(1));
         loop.advance(DELAY.minusMillis(1));
         assertThat(runs).hasValue(0);

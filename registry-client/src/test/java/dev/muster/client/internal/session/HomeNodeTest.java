@@ -9,7 +9,7 @@ import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeSession;
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.TestClient;
-import dev.muster.client.internal.connection.Rehoming;
+import dev.muster.client.internal.routing.Times;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
 import dev.muster.v1.StatusResponse;
@@ -68,7 +68,7 @@ class HomeNodeTest {
         accept(home).end(LEADER_LOST);
         for (int attempt = 0; attempt < 2; attempt++) {
             FakeSession waiting = home.nextSession();
-            muster.advanceAndAwaitAnswers(LeaderRoute.IDLE_WAIT.dividedBy(2), 0);
+            muster.advanceAndAwaitAnswers(Times.ELECTION_WAIT.dividedBy(2), 0);
             waiting.end(LEADER_LOST);
         }
 
@@ -82,8 +82,8 @@ class HomeNodeTest {
         direct.answerHello(11, leader.address(), FakeSession.EPOCH);
 
         assertThat(timeUntilNextStream(direct))
-                .isGreaterThanOrEqualTo(RequestRate.AFTERMATH)
-                .isLessThan(RequestRate.AFTERMATH.plus(TestClient.TTL));
+                .isGreaterThanOrEqualTo(Times.BUSY_AFTERMATH)
+                .isLessThan(Times.BUSY_AFTERMATH.plus(TestClient.TTL));
         assertThat(home.nextSession().hello().getSession()).isEqualTo(11);
     }
 
@@ -95,13 +95,7 @@ class HomeNodeTest {
         views.answerHello();
         views.snapshot(views.subscription().getWatch(), 7, "a");
         first.end(Error.newBuilder().setReason(Reason.REASON_INTERNAL).build());
-        FakeSession second = accept(leader);
-
-        await().pollInterval(Duration.ofMillis(5)).until(() -> {
-            views.progress(7);
-            passASecond(second);
-            return !leader.watches.isEmpty();
-        });
+        accept(leader);
 
         assertThat(leader.nextWatch().subscription().getResumeToken()).isEqualTo(FakeWatch.token(7));
     }
@@ -116,7 +110,7 @@ class HomeNodeTest {
         FakeSession away = leader.nextSession();
         away.answerHello(11);
 
-        assertThat(timeUntilNextStream(away)).isGreaterThanOrEqualTo(Rehoming.MIN_RETURN.multipliedBy(2));
+        assertThat(timeUntilNextStream(away)).isGreaterThanOrEqualTo(Times.MIN_RETURN.multipliedBy(2));
         assertThat(home.nextSession().hello().getSession()).isEqualTo(11);
     }
 

@@ -9,11 +9,14 @@ import dev.muster.client.WriteResult;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeSession;
 import dev.muster.client.internal.TestClient;
+import dev.muster.client.internal.routing.Times;
 import dev.muster.v1.ClientHello;
 import dev.muster.v1.Error;
 import dev.muster.v1.Reason;
 import dev.muster.v1.Request;
+import dev.muster.v1.Role;
 import dev.muster.v1.StatusResponse;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -67,46 +70,19 @@ class SessionNodesTest {
     }
 
     @Test
-    void busySessionMovesToTheLeaderThatTheHelloNamesBeforeAnythingIsSent() {
-        endBusyStream(muster);
-        muster.startWrite("w");
-        FakeSession first = node.nextSession();
-        first.answerHello(11, other.address(), FakeSession.EPOCH);
-        FakeSession second = other.nextSession();
-        ClientHello hello = second.answerHello(11, other.address(), FakeSession.EPOCH);
-
-        assertThat(hello.getSession()).isEqualTo(11);
-        assertThat(hello.getGeneration()).isEqualTo(3);
-        assertThat(second.request().getSequence()).isEqualTo(RequestRate.BUSY_REQUESTS + 1);
-        assertThat(first.hasRequest()).isFalse();
+    void busySessionStaysUnlessTheNamedLeaderConfirmsThatItLeads() {
+        other.status = request -> follows(node.address());
+        FakeSession first = muster.busySession(node, other.address());
+        muster.advanceAndAwaitAnswers(Duration.ZERO, 0);
+        assertStillServes(first);
     }
 
     @Test
-    void nodesThatNameEachOtherAsLeaderCauseOneRedirectOnly() {
-        endBusyStream(muster);
-        muster.startWrite("w");
-        node.nextSession().answerHello(11, other.address(), FakeSession.EPOCH);
-        FakeSession second = other.nextSession();
-        second.answerHello(11, node.address(), FakeSession.EPOCH);
-
-        assertThat(second.request().getSequence()).isEqualTo(RequestRate.BUSY_REQUESTS + 1);
-        assertThat(node.sessions).isEmpty();
-    }
-
-    @Test
-    void sessionReturnsWhenTheNamedLeaderCannotBeReached() {
-        FakeNode dead = new FakeNode();
-        dead.kill();
-        try (TestClient ofThree = new TestClient(node, other, dead)) {
-            endBusyStream(ofThree);
-            CompletableFuture<WriteResult> write = ofThree.write("w");
-            node.nextSession().answerHello(11, dead.address(), FakeSession.EPOCH);
-            FakeSession next = node.nextSession();
-            next.answerHello(11, dead.address(), FakeSession.EPOCH);
-
-            next.accept(next.request(), 100);
-            assertThat(write.join().position().revision()).isEqualTo(100);
-        }
+    void busySessionStaysIfTheNamedLeaderCannotBeReached() {
+        other.kill();
+        FakeSession first = muster.busySession(node, other.address());
+        muster.advanceAndAwaitAnswers(Duration.ZERO, 0);
+        assertStillServes(first);
     }
 
     @Test
@@ -164,13 +140,13 @@ class SessionNodesTest {
 
     @Test
     void silentLeaderIsLeftForTheOneThatAnotherNodeNames() {
-        FakeSession first = muster.busySession(node, "");
+        FakeSession first = muster.busySession(node, node.address());
         first.keepsAlive = false;
         CompletableFuture<WriteResult> write = muster.write("w");
         Request sent = first.request();
-        other.status = request ->
-                StatusResponse.newBuilder().setLeaderAddress(other.address()).build();
-        muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, 0);
+        other.status = request -> follows(other.address());
+        muster.advanceAndAwaitAnswers(Times.STEP, 0);
+        muster.advanceAndAwaitAnswers(Times.STEP, 0);
 
         FakeSession second = other.nextSession();
         second.answerHello(11);
@@ -181,17 +157,19 @@ class SessionNodesTest {
 
     @Test
     void slowLeaderThatOthersStillFollowIsWaitedFor() {
+        node.status = request ->
+                follows(node.address()).toBuilder().setRole(Role.ROLE_LEADER).build();
         AtomicInteger probes = new AtomicInteger();
         other.status = request -> {
             probes.incrementAndGet();
-            return StatusResponse.newBuilder().setLeaderAddress(node.address()).build();
+            return follows(node.address());
         };
         CompletableFuture<WriteResult> write = muster.write("w");
         FakeSession first = node.nextSession();
         first.answerHello(11);
         Request sent = first.request();
         await().until(() -> {
-            muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, 0);
+            muster.advanceAndAwaitAnswers(Times.STEP, 0);
             return probes.get() >= 10;
         });
         first.accept(sent, 100);
@@ -208,17 +186,17 @@ class SessionNodesTest {
         first.request();
         first.end(Error.newBuilder().setReason(Reason.REASON_STALE_TERM).build());
         FakeSession second = node.nextSession();
-        muster.advanceAndAwaitAnswers(LeaderRoute.OUTAGE, 0);
+        muster.advanceAndAwaitAnswers(Times.OUTAGE, 0);
         second.answerHello(11);
         Request sent = second.request();
         AtomicInteger probes = new AtomicInteger();
         other.status = request -> {
             probes.incrementAndGet();
-            return StatusResponse.newBuilder().setLeaderAddress(node.address()).build();
+            return follows(node.address());
         };
 
         for (int i = 0; i < 15; i++) {
-            muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, 0);
+            muster.advanceAndAwaitAnswers(Times.STEP, 0);
         }
 
         assertThat(probes).hasValue(0);
@@ -239,12 +217,12 @@ class SessionNodesTest {
         first.answerHello(11);
         first.request();
         await().until(() -> {
-            muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, 1);
+            muster.advanceAndAwaitAnswers(Times.STEP, 1);
             return probes.get() > 0;
         });
 
         for (int i = 0; i < 3; i++) {
-            muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, 1);
+            muster.advanceAndAwaitAnswers(Times.STEP, 1);
         }
         late.complete(StatusResponse.getDefaultInstance());
         assertThat(probes).hasValue(1);
@@ -254,8 +232,7 @@ class SessionNodesTest {
     void leaderThatThisClientCannotReachIsUsedThroughAnotherNode() {
         CompletableFuture<StatusResponse> never = new CompletableFuture<>();
         node.status = request -> never.join();
-        other.status = request ->
-                StatusResponse.newBuilder().setLeaderAddress(node.address()).build();
+        other.status = request -> follows(node.address());
         FakeSession first = muster.busySession(node, node.address());
         first.keepsAlive = false;
         CompletableFuture<WriteResult> write = muster.write("w");
@@ -274,9 +251,8 @@ class SessionNodesTest {
     @Test
     void nodeThatDoesNotReachTheLeaderIsLeftForAnotherNode() {
         String leader = "10.0.0.9:7440";
-        node.status =
-                request -> StatusResponse.newBuilder().setLeaderAddress(leader).build();
-        other.status = node.status;
+        node.status = request -> follows(leader);
+        other.status = request -> follows(leader).toBuilder().setNode("other").build();
         CompletableFuture<WriteResult> write = muster.write("w");
         FakeSession first = node.nextSession();
         first.keepsAlive = false;
@@ -290,12 +266,12 @@ class SessionNodesTest {
             Request sent, CompletableFuture<WriteResult> write, String leader, int hangingCalls) {
         AtomicInteger intervals = new AtomicInteger();
         await().until(() -> {
-            muster.advanceAndAwaitAnswers(SilentLeaderProbe.INTERVAL, hangingCalls);
+            muster.advanceAndAwaitAnswers(Times.STEP, hangingCalls);
             intervals.incrementAndGet();
             return muster.calls.streams() >= 2;
         });
-        assertThat(SilentLeaderProbe.INTERVAL.multipliedBy(intervals.get()))
-                .isGreaterThanOrEqualTo(SilentLeaderProbe.MIN_SILENCE_TIMEOUT)
+        assertThat(Times.STEP.multipliedBy(intervals.get()))
+                .isGreaterThanOrEqualTo(Times.PATIENCE)
                 .isLessThan(TestClient.TTL.dividedBy(3));
         FakeSession second = other.nextSession();
         assertThat(second.answerHello(11, leader, FakeSession.EPOCH).getSession())
@@ -310,16 +286,25 @@ class SessionNodesTest {
         muster.startWrite("w");
         FakeSession first = node.nextSession();
         first.hello();
-        muster.loop.advance(ClientSession.MAX_HELLO_TIMEOUT);
+        muster.loop.advance(Times.HELLO_TIMEOUT);
 
         other.nextSession().answerHello(11);
         done(first.ended);
     }
 
-    /** Makes the session busy. Its next stream begins at the first node. */
-    private void endBusyStream(TestClient client) {
-        client.busySession(node, "")
-                .end(Error.newBuilder().setReason(Reason.REASON_STALE_TERM).build());
+    private void assertStillServes(FakeSession stream) {
+        CompletableFuture<WriteResult> write = muster.write("w");
+        stream.accept(stream.request(), 100);
+        assertThat(write.join().position().revision()).isEqualTo(100);
+        assertThat(muster.calls.streams()).isOne();
+    }
+
+    private static StatusResponse follows(String leader) {
+        return StatusResponse.newBuilder()
+                .setClusterId(FakeSession.CLUSTER)
+                .setReady(true)
+                .setLeaderAddress(leader)
+                .build();
     }
 
     private static Error notLeader(String leader) {

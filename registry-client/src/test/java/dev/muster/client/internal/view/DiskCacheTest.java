@@ -12,6 +12,7 @@ import dev.muster.client.ServiceView;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.TestClient;
+import dev.muster.client.internal.routing.Times;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +105,7 @@ class DiskCacheTest {
         try (TestClient next = client()) {
             ServiceView view = next.client.view("payments");
             node.nextWatch();
-            next.loop.advance(WatchStream.HELLO_TIMEOUT);
+            next.loop.advance(Times.HELLO_TIMEOUT);
 
             assertThat(ids(done(view.ready()))).containsExactly("a");
         }
@@ -300,7 +301,7 @@ class DiskCacheTest {
         other.kill();
         try (TestClient plain = new TestClient(node, other)) {
             ServiceView view = plain.client.view("payments");
-            plain.loop.advance(WatchStream.HELLO_TIMEOUT);
+            plain.loop.advance(Times.HELLO_TIMEOUT);
 
             assertThat(view.current()).isEmpty();
             assertThat(view.isFromDisk()).isFalse();

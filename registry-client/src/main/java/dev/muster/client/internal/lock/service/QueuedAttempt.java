@@ -147,7 +147,7 @@ public final class QueuedAttempt implements Attempt {
             var unused = node.call(LocksGrpc.getReleaseMethod(), release(grant));
             throw LeaderCalls.otherCluster(node);
         }
-        leader.reported(grant.getLeader());
+        leader.reported(node, grant.getLeader());
         return new Grant(grant, sent + TimeUnit.MILLISECONDS.toNanos(grant.getValidMillis()));
     }
 

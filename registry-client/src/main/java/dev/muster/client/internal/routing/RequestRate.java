@@ -1,18 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.client.internal.session;
+package dev.muster.client.internal.routing;
 
-import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /** Decides whether a session is busy: whether the hop through a follower costs more than a connection to the leader. Not thread-safe. */
 final class RequestRate {
     /** More than a process sends that registers its instances. */
     static final int BUSY_REQUESTS = 20;
-
-    static final Duration WINDOW = Duration.ofSeconds(2);
-
-    /** A session stays busy for this time, so that regular bursts do not move it each time. */
-    static final Duration AFTERMATH = Duration.ofMinutes(1);
 
     private final LongSupplier nanos;
     private long windowEnd;
@@ -29,7 +23,7 @@ final class RequestRate {
     boolean add(int count) {
         long now = nanos.getAsLong();
         if (now - windowEnd >= 0) {
-            windowEnd = now + WINDOW.toNanos();
+            windowEnd = now + Times.BUSY_WINDOW.toNanos();
             requests = 0;
         }
         requests += count;
@@ -37,7 +31,7 @@ final class RequestRate {
             return false;
         }
         boolean wasBusy = isBusy();
-        busyUntil = now + AFTERMATH.toNanos();
+        busyUntil = now + Times.BUSY_AFTERMATH.toNanos();
         return !wasBusy;
     }
 

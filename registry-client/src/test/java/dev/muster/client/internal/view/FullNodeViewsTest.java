@@ -9,6 +9,7 @@ import dev.muster.client.ServiceView;
 import dev.muster.client.internal.FakeNode;
 import dev.muster.client.internal.FakeWatch;
 import dev.muster.client.internal.TestClient;
+import dev.muster.client.internal.routing.Times;
 import dev.muster.v1.Reason;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Views at nodes that have no memory. */
 @Timeout(60)
-final class CapacityProbeTest {
+final class FullNodeViewsTest {
     private final FakeNode home = new FakeNode();
     private final FakeNode second = new FakeNode();
     private final FakeNode third = new FakeNode();
@@ -68,7 +69,7 @@ final class CapacityProbeTest {
         FakeWatch next = second.nextWatch();
         next.answerHello();
 
-        for (long left = CapacityProbe.MOVE_INTERVAL.dividedBy(WatchStream.RESUBSCRIBE_PAUSE); left > 0; left--) {
+        for (long left = Times.CAPACITY_MOVE_PAUSE.dividedBy(WatchStream.RESUBSCRIBE_PAUSE); left > 0; left--) {
             String message = "refusal " + left;
             next.refuse(
                     next.subscription().getWatch(),

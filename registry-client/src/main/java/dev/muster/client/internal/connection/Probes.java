@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.connection;
+
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.routing.Report;
+import dev.muster.client.internal.routing.Report.State;
+import dev.muster.client.internal.routing.Route;
+import dev.muster.client.internal.routing.Times;
+import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.Header;
+import dev.muster.v1.Role;
+import dev.muster.v1.StatusRequest;
+import dev.muster.v1.StatusResponse;
+import dev.muster.v1.WatchGrpc;
+import dev.muster.v1.WatchHello;
+import dev.muster.v1.WatchRequest;
+import dev.muster.v1.WatchResponse;
+import io.grpc.Channel;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Sends the probes of the router, and turns their answers into reports. Confined to the event loop. */
+public final class Probes {
+    /** A node with watches confirms its state each second, except in an election. */
+    public static final Duration MAX_AGE = Duration.ofSeconds(8);
+
+    private final EventLoop loop;
+    private final String clientName;
+    private final Supplier<HomeCluster> cluster;
+
+    public Probes(EventLoop loop, String clientName, Supplier<HomeCluster> cluster) {
+        this.loop = loop;
+        this.clientName = clientName;
+        this.cluster = cluster;
+    }
+
+    /** Returns whether the node that has sent this header is in contact with a majority. */
+    public static boolean isCurrent(Header header) {
+        return header.getAgeMillis() >= 0 && header.getAgeMillis() <= MAX_AGE.toMillis();
+    }
+
+    void status(Route route, Channel channel, Consumer<Report> result) {
+        NodeStream<StatusRequest, StatusResponse> probe = probe(route, this::report, result);
+        probe.open(observer -> ClusterGrpc.newStub(channel).status(StatusRequest.getDefaultInstance(), observer));
+    }
+
+    void capacity(Route route, Channel channel, Consumer<Report> result) {
+        NodeStream<WatchRequest, WatchResponse> probe = probe(route, Probes::admission, result);
+        probe.open(observer -> WatchGrpc.newStub(channel).open(observer));
+        probe.send(WatchRequest.newBuilder()
+                .setHello(WatchHello.newBuilder()
+                        .setClientName(clientName)
+                        .setClusterId(cluster.get().id()))
+                .build());
+    }
+
+    private <Q, R> NodeStream<Q, R> probe(Route route, Function<R, Report> report, Consumer<Report> result) {
+        NodeStream<Q, R> probe = new NodeStream<>(
+                loop,
+                route,
+                (from, answer) -> {
+                    from.cancel();
+                    result.accept(report.apply(answer));
+                },
+                (from, failure) -> result.accept(new Report(failure.answered() ? State.NOT_READY : State.UNREACHABLE)));
+        probe.expectFrameWithin(Times.PROBE_TIMEOUT);
+        return probe;
+    }
+
+    private static Report admission(WatchResponse frame) {
+        boolean current = frame.hasHello() && isCurrent(frame.getHello().getHeader());
+        return new Report(current ? State.FOLLOWS : State.NOT_READY);
+    }
+
+    private Report report(StatusResponse status) {
+        if (!cluster.get().includes(status)) {
+            return new Report(State.NOT_READY);
+        }
+        State follower = status.getGrey().isEmpty() ? State.FOLLOWS : State.DEGRADED;
+        State ready = status.getRole() == Role.ROLE_LEADER ? State.LEADS : follower;
+        return new Report(
+                status.getReady() ? ready : State.NOT_READY,
+                status.getNode(),
+                status.getLeaderAddress(),
+                status.getTerm());
+    }
+}

@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.routing;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/**
+ * What the router knows of the nodes; only the router changes it. The configured endpoints always stay, while other
+ * members are removed when they fail. A client therefore never depends only on addresses that worked once.
+ */
+public final class Nodes {
+    private final List<String> endpoints;
+    private final LongSupplier clock;
+    private final RandomGenerator random;
+    /** 1 or -1: the order of the nodes, so that the clients of a failed node do not all move to the same one. */
+    private final int direction;
+
+    private final Map<String, Route> routes = new HashMap<>();
+    private final Map<String, Long> avoidedUntil = new HashMap<>();
+    private volatile List<String> addresses;
+    private List<String> members = List.of();
+    private String home;
+
+    /** Routes that new calls do not get. They are closed when nothing uses them. */
+    final List<Route> spareRoutes = new ArrayList<>();
+    /** Random, which spreads the clients of a fleet evenly. */
+    final String firstHome;
+
+    long homeSinceNanos;
+    String leader = "";
+    String formerLeader = "";
+    long term;
+    /** Whether the leader has failed this client since a node last named it. */
+    boolean hasLeaderFailed;
+
+    Nodes(List<String> endpoints, LongSupplier clock, RandomGenerator random) {
+        this.endpoints = endpoints;
+        this.clock = clock;
+        this.random = random;
+        this.addresses = endpoints;
+        this.firstHome = endpoints.get(random.nextInt(endpoints.size()));
+        this.direction = random.nextInt(2) == 0 ? 1 : -1;
+        this.home = firstHome;
+        this.homeSinceNanos = clock.getAsLong();
+    }
+
+    /** Returns the configured endpoints, followed by other members that answer this client. Thread-safe. */
+    public List<String> addresses() {
+        return addresses;
+    }
+
+    public String home() {
+        return home;
+    }
+
+    /** A leader that has not answered this client is not used: it may be unreachable, and any node forwards to it. */
+    public String leaderOrHome() {
+        return isUsable(leader) && !hasLeaderFailed ? leader : home;
+    }
+
+    /** Returns the route for new calls to this address. */
+    public Route route(String address) {
+        return routes.computeIfAbsent(address, to -> new Route(to, clock.getAsLong()));
+    }
+
+    /** Returns the next node that is not avoided, or simply the next one if all are. */
+    public String nextAfter(String address) {
+        return inTurnAfter(address).get(0);
+    }
+
+    /** Returns all addresses in the order in which this client tries them, the avoided ones last. */
+    List<String> inTurnAfter(String address) {
+        int turn = addresses.indexOf(address);
+        return IntStream.rangeClosed(1, addresses.size())
+                .mapToObj(step -> addresses.get(Math.floorMod(turn + direction * step, addresses.size())))
+                .sorted(Comparator.comparing(this::isAvoided))
+                .toList();
+    }
+
+    boolean isUsable(String address) {
+        return addresses.contains(address) && !isAvoided(address);
+    }
+
+    /** Returns whether the address may stand for several nodes. */
+    boolean isShared(String address) {
+        return members.isEmpty() ? addresses.size() == 1 : !members.contains(address);
+    }
+
+    boolean isCurrent(Route route) {
+        return route.equals(routes.get(route.address()));
+    }
+
+    boolean wasJustDeposed(String address) {
+        return address.equals(formerLeader) && isAvoided(formerLeader);
+    }
+
+    /** Returns a further route to the address. */
+    Route spareRoute(String address) {
+        Route route = new Route(address, clock.getAsLong());
+        spareRoutes.add(route);
+        return route;
+    }
+
+    /** Makes the next call to this address use a new connection. */
+    void retire(String address) {
+        Route route = routes.remove(address);
+        if (route != null) {
+            spareRoutes.add(route);
+        }
+    }
+
+    /** Replaces a connection that delivers nothing, and avoids its address. */
+    void giveUp(Route route) {
+        if (isCurrent(route)) {
+            avoid(route.address());
+            retire(route.address());
+        }
+    }
+
+    void moveHome(String address) {
+        if (addresses.contains(address) && !home.equals(address)) {
+            home = address;
+            homeSinceNanos = clock.getAsLong();
+        }
+    }
+
+    /** Makes the node of a working route the home. */
+    void adopt(Route route) {
+        if (spareRoutes.remove(route)) {
+            retire(route.address());
+            routes.put(route.address(), route);
+        }
+        avoidedUntil.remove(route.address());
+        moveHome(route.address());
+    }
+
+    /** Selects other nodes in place of this one. */
+    void leave(String address) {
+        hasLeaderFailed |= leader.equals(address);
+        if (home.equals(address)) {
+            moveHome(nextAfter(address));
+        }
+    }
+
+    /** Records the leader, unless a later term is known. Returns whether it has replaced another one. */
+    boolean leaderNamed(String address, long itsTerm) {
+        // Unary calls, and the sessions of nodes of 0.5.0, name no term.
+        boolean outdated = itsTerm < term && (itsTerm != 0 || wasJustDeposed(address));
+        if (outdated) {
+            return false;
+        }
+        boolean replaces = !leader.isEmpty() && !leader.equals(address);
+        if (replaces) {
+            formerLeader = leader;
+            avoid(formerLeader);
+        }
+        leader = address;
+        term = Math.max(term, itsTerm);
+        hasLeaderFailed = isAvoided(address);
+        return replaces;
+    }
+
+    void add(String address) {
+        avoidedUntil.remove(address);
+        if (!addresses.contains(address)) {
+            List<String> more = new ArrayList<>(addresses);
+            more.add(endpoints.size() + random.nextInt(more.size() - endpoints.size() + 1), address);
+            addresses = List.copyOf(more);
+        }
+    }
+
+    void retain(Collection<String> reported) {
+        members = List.copyOf(reported);
+        addresses.stream()
+                .filter(node -> !members.contains(node) && !endpoints.contains(node))
+                .forEach(this::drop);
+    }
+
+    /** Avoids and leaves the node, and forgets it unless it is an endpoint. */
+    void drop(String address) {
+        avoid(address);
+        leave(address);
+        if (!endpoints.contains(address)) {
+            addresses = addresses.stream().filter(node -> !node.equals(address)).toList();
+            retire(address);
+        }
+    }
+
+    void avoid(String address) {
+        avoidedUntil.put(address, clock.getAsLong() + Times.AVOID.toNanos());
+    }
+
+    private boolean isAvoided(String address) {
+        long now = clock.getAsLong();
+        avoidedUntil.values().removeIf(until -> until - now <= 0);
+        return avoidedUntil.containsKey(address);
+    }
+}

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.routing;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves streams that work: a busy session to the leader, views to a node with memory, and all to the home or back to the
+ * first home. A stream moves only to a node that has just said that it serves. One probe runs at a time.
+ */
+final class Placement {
+    private final Nodes nodes;
+    private final Actions actions;
+    private final LongSupplier clock;
+    private final Duration returnTime;
+    private long askedNanos;
+    private long nextCapacitySearchNanos;
+    /** The route of the running probe. */
+    @Nullable
+    Route target;
+
+    Placement(Nodes nodes, Actions actions, LongSupplier clock, RandomGenerator random) {
+        this.nodes = nodes;
+        this.actions = actions;
+        this.clock = clock;
+        this.returnTime = Duration.ofNanos(random.nextLong(Times.MIN_RETURN.toNanos(), Times.MAX_RETURN.toNanos()));
+        this.askedNanos = clock.getAsLong();
+        this.nextCapacitySearchNanos = askedNanos;
+    }
+
+    void check(Traffic stream, boolean busy) {
+        Route from = stream.route;
+        if (from == null || target != null) {
+            return;
+        }
+        boolean toLeader = busy && nodes.isUsable(nodes.leader);
+        boolean atHome = from == nodes.route(nodes.home());
+        Route to = nodes.route(toLeader ? nodes.leader : atHome ? nodes.firstHome : nodes.home());
+        long now = clock.getAsLong();
+        long calm = Math.min(now - nodes.homeSinceNanos, now - askedNanos);
+        if (to == from || (!toLeader && calm < (atHome ? returnTime : Times.SETTLING).toNanos())) {
+            return;
+        }
+        askedNanos = now;
+        target = to;
+        actions.probe(to, report -> {
+            probed(to, report);
+            if (stream.route != from) {
+                return;
+            }
+            if (toLeader) {
+                nodes.hasLeaderFailed = !report.leader().equals(to.address());
+            } else {
+                nodes.adopt(report.serves() ? to : from);
+            }
+            if (toLeader ? !nodes.hasLeaderFailed : report.serves()) {
+                stream.restart.run();
+            }
+        });
+    }
+
+    /** The working stream stays until a node is found: if all nodes are full, its views might not be admitted again. */
+    void findCapacity(Traffic views) {
+        Route full = views.route;
+        if (full != null && target == null && clock.getAsLong() - nextCapacitySearchNanos >= 0) {
+            probeNext(
+                    views,
+                    full,
+                    nodes.inTurnAfter(full.address()).stream()
+                            .filter(node -> node.equals(full.address()) ? nodes.isShared(node) : nodes.isUsable(node))
+                            .toList()
+                            .iterator());
+        }
+    }
+
+    private void probeNext(Traffic views, Route full, Iterator<String> candidates) {
+        if (views.route != full || !candidates.hasNext()) {
+            nextCapacitySearchNanos = clock.getAsLong() + Times.CAPACITY_PAUSE.toNanos();
+            return;
+        }
+        String address = candidates.next();
+        Route to = address.equals(full.address()) ? nodes.spareRoute(address) : nodes.route(address);
+        target = to;
+        actions.probeCapacity(to, report -> {
+            probed(to, report);
+            if (report.serves() && views.route == full) {
+                nextCapacitySearchNanos = clock.getAsLong() + Times.CAPACITY_MOVE_PAUSE.toNanos();
+                nodes.adopt(to);
+                views.restart.run();
+            } else {
+                probeNext(views, full, candidates);
+            }
+        });
+    }
+
+    private void probed(Route route, Report report) {
+        target = null;
+        if (report.state() == Report.State.UNREACHABLE) {
+            nodes.giveUp(route);
+        }
+    }
+}

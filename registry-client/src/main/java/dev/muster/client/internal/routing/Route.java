@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.routing;
+
+/** One connection. Two routes with the same address may lead to different nodes, as behind a load balancer. */
+public final class Route {
+    private final String address;
+    final long createdNanos;
+    /** When the node last sent something; before that, when the route was created. */
+    long heardNanos;
+
+    boolean isHeard;
+    /** When the node last answered a direct write. */
+    long writtenNanos;
+    /** Whether the node has accepted the session, or a probe has shown that it would. */
+    boolean isProven;
+    /** The last leader that the node has named; empty if none. */
+    String leader = "";
+
+    Route(String address, long now) {
+        this.address = address;
+        this.createdNanos = now;
+        this.heardNanos = now;
+        this.writtenNanos = now;
+    }
+
+    public String address() {
+        return address;
+    }
+
+    /** Returns whether an answer needs no handshake first. */
+    boolean isEstablished(long now) {
+        return isHeard && now - heardNanos < Times.IDLE_CONNECTION.toNanos();
+    }
+}

@@ -1,0 +1,458 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.routing;
+
+import dev.muster.address.HostResolver;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.v1.Error;
+import dev.muster.v1.Reason;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine that decides where a client connects. Session, views and calls report what happens to them; the
+ * router answers with routes, restarts of {@link Traffic}, and {@link Actions}. All traffic shares the connection to the
+ * home. Only a busy session and locks go to the leader.
+ *
+ * <p>A failure moves the home to the next node, unless an election explains it. An overdue answer starts a {@link
+ * Search}. Streams that work are moved by {@link Placement}.
+ */
+public final class Router {
+    /** Errors that concern the session, not the node. */
+    private static final Set<Reason> SESSION_ERRORS = EnumSet.of(
+            Reason.REASON_SESSION_UNKNOWN,
+            Reason.REASON_STALE_GENERATION,
+            Reason.REASON_OUT_OF_SEQUENCE,
+            Reason.REASON_STALE_TERM);
+
+    /** Errors that a healthy node gives when the leader changes. */
+    private static final Set<Reason> ELECTION_ERRORS =
+            EnumSet.of(Reason.REASON_NOT_LEADER, Reason.REASON_UNAVAILABLE, Reason.REASON_UNKNOWN_OUTCOME);
+
+    private final LongSupplier clock;
+    private final RandomGenerator random;
+    private final Actions actions;
+    private final Nodes nodes;
+    private final Storm storm;
+    private final RequestRate rate;
+    private final Placement placement;
+    private final Set<Traffic> waiting = new LinkedHashSet<>();
+
+    private Traffic session = new Traffic(() -> {});
+    private Traffic views = new Traffic(() -> {});
+    private @Nullable Search search;
+    private @Nullable Long wakeNanos;
+    private Duration patience = Times.PATIENCE;
+    /** How long answers have recently taken. */
+    private long roundTripNanos;
+
+    private long newTermUntilNanos;
+
+    public Router(List<String> endpoints, LongSupplier clock, RandomGenerator random, Actions actions) {
+        this.clock = clock;
+        this.random = random;
+        this.actions = actions;
+        this.nodes = new Nodes(endpoints.stream().distinct().toList(), clock, random);
+        this.storm = new Storm(random);
+        this.rate = new RequestRate(clock);
+        this.placement = new Placement(nodes, actions, clock, random);
+        this.newTermUntilNanos = now();
+    }
+
+    public Nodes nodes() {
+        return nodes;
+    }
+
+    // ---- session and views ------------------------------------------------------------------------------------------
+
+    /** Selects the route for the next stream of the session. */
+    public Route routeSession(Traffic traffic) {
+        session = traffic;
+        return route(session, rate.isBusy() ? nodes.leaderOrHome() : nodes.home());
+    }
+
+    /** The leader has answered the hello. Its term counts even if it is lower: another cluster has other terms. */
+    public void sessionAccepted(Route route, String leader, long term) {
+        if (!route.isProven) {
+            route.isProven = true;
+            session.sinceNanos = now();
+        }
+        storm.streamAccepted(now());
+        if (storm.expectsSlowAnswers(now())) {
+            endSearchFor(session);
+        }
+        session.leader = leader;
+        nodes.term = term;
+        leaderNamed(route, leader, term);
+        if (route == nodes.route(nodes.home()) && !storm.isRecovering()) {
+            bringViewsHome();
+        }
+    }
+
+    public void requestsAnswered(int count) {
+        if (rate.add(count)) {
+            placeSession();
+        }
+    }
+
+    public void keepAliveAnswered(Duration roundTrip) {
+        storm.keepAliveAnswered(roundTrip, now());
+        placeSession();
+    }
+
+    /**
+     * The stream of the session has ended. Returns a pause: all sessions end with their leader, and those that only renew
+     * need not return at the same moment.
+     */
+    public Duration sessionFailed(Route route, CallFailure failure, boolean connected, Duration ttl) {
+        long now = now();
+        storm.streamEnded(now);
+        session.leader = "";
+        leaderNamed(route, failure.error().getLeader(), failure.error().getTerm());
+        session.leader = nodes.leader;
+        // A node without a leader holds the next hello for about the time of an outage.
+        boolean urgent = session.urgentNanos - now < Times.OUTAGE.toNanos();
+        Duration wait = urgent && storm.expectsSlowAnswers(now) ? Times.SHORT_ELECTION_WAIT : Times.ELECTION_WAIT;
+        if (lacksLeader(route, failure)
+                && route.isProven
+                && route.address().equals(nodes.home())
+                && !storm.lacksStreamFor(wait, now)) {
+            long longest = Math.min(ttl.toNanos() / 20, Times.SHORT_ELECTION_WAIT.toNanos());
+            return Duration.ofNanos(urgent || rate.isBusy() ? 0 : random.nextLong(longest + 1));
+        }
+        if (!SESSION_ERRORS.contains(failure.error().getReason())) {
+            failed(route, failure, connected);
+        }
+        return Duration.ZERO;
+    }
+
+    /** Selects the route for the next stream of the views. */
+    public Route routeViews(Traffic traffic) {
+        views = traffic;
+        return route(views, nodes.home());
+    }
+
+    /** The views have received a frame of a current node. */
+    public void viewsWork() {
+        placement.check(views, false);
+        closeSpareRoutes();
+    }
+
+    /** The node has no memory for a view. */
+    public void viewRefused() {
+        placement.findCapacity(views);
+    }
+
+    private void placeSession() {
+        if (!storm.isRecovering()) {
+            placement.check(session, rate.isBusy());
+        }
+        closeSpareRoutes();
+    }
+
+    private void bringViewsHome() {
+        if (views.route != null && views.route != nodes.route(nodes.home())) {
+            views.restart.run();
+        }
+    }
+
+    // ---- any traffic ------------------------------------------------------------------------------------------------
+
+    /** Returns the route for the next attempt. A wait goes on if the route is the same as before. */
+    public Route route(Traffic traffic, String address) {
+        Route route = nodes.route(address);
+        if (route != traffic.route) {
+            ended(traffic);
+            traffic.route = route;
+        }
+        traffic.leader = nodes.leader;
+        return route;
+    }
+
+    /** An answer is due, or still due. No search for it begins within {@code slack}. */
+    public void awaits(Traffic traffic, Duration slack) {
+        if (waiting.add(traffic)) {
+            traffic.sinceNanos = now();
+        }
+        traffic.urgentNanos = now() + slack.toNanos();
+        if (search == null) {
+            wakeAfter(untilSearch(traffic));
+        }
+    }
+
+    /** The answer has arrived. */
+    public void served(Traffic traffic) {
+        if (waiting.contains(traffic)) {
+            roundTripNanos = Math.max(now() - traffic.sinceNanos, roundTripNanos / 4);
+            patience = Times.PATIENCE;
+            stopWaiting(traffic);
+        }
+    }
+
+    /** A direct write has succeeded, so other calls on its route only wait for their turn. */
+    public void written(Route route) {
+        route.writtenNanos = now();
+        if (search != null && search.subject != session && search.suspect.route == route) {
+            endSearchFor(search.subject);
+        }
+    }
+
+    /** The traffic needs its route no more. */
+    public void ended(Traffic traffic) {
+        traffic.route = null;
+        stopWaiting(traffic);
+    }
+
+    private void stopWaiting(Traffic traffic) {
+        waiting.remove(traffic);
+        endSearchFor(traffic);
+    }
+
+    private void endSearchFor(Traffic traffic) {
+        if (search != null && search.subject == traffic) {
+            search = null;
+            wakeAfter(step().toNanos());
+        }
+        closeSpareRoutes();
+    }
+
+    /** Something has arrived on the route. */
+    public void heard(Route route) {
+        route.isHeard = true;
+        route.heardNanos = now();
+    }
+
+    /**
+     * The node has not answered, or cannot do what another node may be able to.
+     *
+     * @param connected whether the connection exists, or is being established
+     */
+    public void failed(Route route, CallFailure failure, boolean connected) {
+        long now = now();
+        String address = route.address();
+        boolean timedOut = !failure.answered() && failure.delivered() && connected;
+        boolean searched = search == null ? isSearchNear(route) : search.overrules(route, now);
+        boolean excused = lacksLeader(route, failure) ? searched || now - newTermUntilNanos < 0 : searched && timedOut;
+        if (excused || !nodes.isCurrent(route)) {
+            return;
+        }
+        route.isProven = false;
+        Duration minAge = storm.expectsSlowAnswers(now) ? Times.STORM_PATIENCE : Times.MIN_CONNECTION_AGE;
+        boolean mayReachAnother = (nodes.isShared(address) && now - route.createdNanos >= minAge.toNanos())
+                || (failure.answered()
+                        && HostResolver.isName(address)
+                        && nodes.nextAfter(address).equals(address));
+        // A node that was just heard is busy, and a handshake for each slow call would keep it busy. A failed channel
+        // is replaced because gRPC delays its calls by a longer backoff.
+        boolean alive = failure.answered() || (timedOut && now - route.heardNanos < Times.AVOID.toNanos());
+        if (mayReachAnother || !alive) {
+            nodes.retire(address);
+        }
+        if (failure.answered()) {
+            nodes.leave(address);
+        } else if (nodes.addresses().contains(address)) {
+            nodes.drop(address);
+            actions.refreshMembers();
+        }
+        closeSpareRoutes();
+    }
+
+    /** A new connection to a shared address may reach a dead node, so a search is worth a short wait. */
+    private boolean isSearchNear(Route route) {
+        return nodes.isShared(route.address())
+                && waiting.stream()
+                        .anyMatch(traffic -> traffic.route == route && untilSearch(traffic) <= step().toNanos());
+    }
+
+    /** A former leader that is unavailable is probably stopping, or cannot reach its successor. */
+    private boolean lacksLeader(Route route, CallFailure failure) {
+        Error error = failure.error();
+        return failure.answered()
+                && ELECTION_ERRORS.contains(error.getReason())
+                && !error.getTryAnotherNode()
+                && !(error.getReason() == Reason.REASON_UNAVAILABLE && nodes.wasJustDeposed(route.address()));
+    }
+
+    /** A hedged call has got its result from another node than the one that it asked first. */
+    public void outrun(String first, String winner) {
+        if (first.equals(nodes.home()) && now() - newTermUntilNanos >= 0) {
+            nodes.moveHome(winner);
+        }
+        if (first.equals(nodes.leader)) {
+            nodes.avoid(first);
+            nodes.hasLeaderFailed = true;
+        }
+    }
+
+    // ---- leader and members -----------------------------------------------------------------------------------------
+
+    /** An answer has named the leader, or none. {@code term} is 0 if the answer has none. */
+    public void leaderNamed(Route route, String leader, long term) {
+        if (!leader.isEmpty()) {
+            learnLeader(route, leader, term);
+            followLeader();
+        }
+    }
+
+    private void learnLeader(Route route, String leader, long term) {
+        route.leader = leader;
+        if (nodes.leaderNamed(leader, term)) {
+            newTermUntilNanos = now() + Times.NEW_TERM.toNanos();
+            // The wait for the former leader counts against no other node.
+            waiting.forEach(traffic -> traffic.sinceNanos = now());
+        }
+        if (!nodes.addresses().contains(leader)) {
+            actions.refreshMembers();
+        }
+    }
+
+    /** Restarts what still waits for a former leader. */
+    private void followLeader() {
+        for (Traffic traffic : List.copyOf(waiting)) {
+            boolean outdated = !traffic.leader.isEmpty() && !traffic.leader.equals(nodes.leader);
+            traffic.leader = nodes.leader;
+            if (outdated) {
+                traffic.restart.run();
+            }
+        }
+    }
+
+    /** The client uses another cluster from now on. */
+    public void clusterChanged() {
+        nodes.leader = "";
+        nodes.term = 0;
+    }
+
+    /** The cluster has these members. */
+    public void membersReported(Collection<String> members) {
+        nodes.retain(members);
+        closeSpareRoutes();
+    }
+
+    /** The address of a member was checked. It needs no connection until the client selects it. */
+    public void memberChecked(String address, boolean answers) {
+        nodes.retire(address);
+        closeSpareRoutes();
+        if (answers) {
+            nodes.add(address);
+            placeSession();
+        }
+    }
+
+    // ---- searches ---------------------------------------------------------------------------------------------------
+
+    /** The time of {@link Actions#wakeAfter} has come. */
+    public void tick() {
+        wakeNanos = null;
+        if (search == null) {
+            for (Traffic call : waiting) {
+                if (call != session && call.route != null && call.route.writtenNanos - call.sinceNanos > 0) {
+                    call.sinceNanos = call.route.writtenNanos;
+                }
+            }
+            waiting.stream().min(Comparator.comparingLong(this::untilSearch)).ifPresent(this::searchWhenDue);
+        }
+        Search current = search;
+        if (current != null) {
+            boolean eager = current.subject == session && rate.isBusy() && !nodes.isShared(nodes.home());
+            for (Search.Probe probe : current.nextRound(now(), eager)) {
+                actions.probe(probe.route, report -> probed(current, probe, report));
+            }
+            wakeAfter(current.pause(now()).toNanos());
+        }
+    }
+
+    private void searchWhenDue(Traffic traffic) {
+        long remaining = untilSearch(traffic);
+        if (remaining > 0) {
+            wakeAfter(remaining);
+        } else if (traffic.route != null) {
+            Duration scaled = Times.clamp(step().multipliedBy(4), patience, Times.MAX_PATIENCE);
+            search = new Search(traffic, traffic.route, nodes, step(), scaled, now());
+        }
+    }
+
+    private long untilSearch(Traffic traffic) {
+        long now = now();
+        Duration usual = traffic.route != null && traffic.route.isEstablished(now) ? step() : Times.PATIENCE;
+        Duration allowed = traffic == session && storm.expectsSlowAnswers(now) ? Times.STORM_PATIENCE : usual;
+        return Math.max(traffic.urgentNanos - now, traffic.sinceNanos + allowed.toNanos() - now);
+    }
+
+    private Duration step() {
+        return Times.clamp(Duration.ofNanos(2 * roundTripNanos), Times.STEP, Times.MAX_STEP);
+    }
+
+    private void probed(Search source, Search.Probe probe, Report report) {
+        probe.completed(report);
+        if (report.state() != Report.State.UNREACHABLE) {
+            heard(probe.route);
+        } else if (probe != source.suspect) {
+            nodes.giveUp(probe.route);
+        }
+        if (source == search && !report.leader().isEmpty()) {
+            if (source.suspect.route.leader.isEmpty()) {
+                source.suspect.route.leader = source.subject.leader;
+            }
+            learnLeader(probe.route, report.leader(), report.term());
+            if (source.convicts(probe)) {
+                move(source.suspect.route, probe.route, source.isSilent(now()));
+            }
+            followLeader();
+        }
+        closeSpareRoutes();
+    }
+
+    /** Moves the home, and all traffic of a route, to a witness. */
+    private void move(Route from, Route to, boolean silent) {
+        search = null;
+        patience = Times.clamp(patience.multipliedBy(2), Times.PATIENCE, Times.MAX_PATIENCE);
+        if (silent) {
+            nodes.giveUp(from);
+        }
+        nodes.adopt(to);
+        to.isProven = true;
+        List<Traffic> calls = waiting.stream()
+                .filter(call -> call != session && call.route == from)
+                .toList();
+        if (session.route == from) {
+            storm.streamEnded(now());
+            session.restart.run();
+        }
+        calls.forEach(call -> call.restart.run());
+        bringViewsHome();
+    }
+
+    private void wakeAfter(long nanos) {
+        long due = now() + Math.max(0, nanos);
+        if (wakeNanos == null || due - wakeNanos < 0) {
+            wakeNanos = due;
+            actions.wakeAfter(Duration.ofNanos(Math.max(0, nanos)));
+        }
+    }
+
+    private void closeSpareRoutes() {
+        for (Route route : List.copyOf(nodes.spareRoutes)) {
+            boolean used = route == session.route
+                    || route == views.route
+                    || route == placement.target
+                    || (search != null && search.uses(route))
+                    || waiting.stream().anyMatch(call -> call.route == route);
+            if (!used) {
+                nodes.spareRoutes.remove(route);
+                actions.close(route);
+            }
+        }
+    }
+
+    private long now() {
+        return clock.getAsLong();
+    }
+}

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.routing;
+
+import dev.muster.client.internal.routing.Report.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds out why an answer is overdue. It probes the node that owes it, the suspect, on the same connection. If that is
+ * silent, too, or the wait gets long, it probes witnesses on further connections. The cause may be overload, so no node
+ * is asked again before it has answered, and all pauses grow.
+ */
+final class Search {
+    static final int MAX_WITNESSES = 10;
+
+    /** Behind a load balancer, every third connection may reach the faulty node again. */
+    private static final int QUICK_WITNESSES = 5;
+
+    /** The probes on one route. */
+    static final class Probe {
+        final Route route;
+        private Report report = new Report(State.UNREACHABLE);
+        private long askedNanos;
+        private boolean isPending;
+
+        Probe(Route route) {
+            this.route = route;
+        }
+
+        void completed(Report result) {
+            isPending = false;
+            report = result;
+        }
+    }
+
+    final Traffic subject;
+    final Probe suspect;
+    private final Nodes nodes;
+    private final Duration step;
+    private final Duration patience;
+    private final long startNanos;
+    private final List<Probe> witnesses = new ArrayList<>();
+    private int openedWitnesses;
+    private long nextWitnessNanos;
+    private long witnessPauseNanos;
+
+    Search(Traffic subject, Route route, Nodes nodes, Duration step, Duration patience, long now) {
+        this.subject = subject;
+        this.suspect = new Probe(route);
+        this.nodes = nodes;
+        this.step = step;
+        this.patience = patience;
+        this.startNanos = route.isEstablished(now) ? now : now - Times.PATIENCE.toNanos();
+        this.witnessPauseNanos = Math.max(2 * step.toNanos(), (now - startNanos) / 3);
+        this.nextWitnessNanos = now + step.toNanos();
+    }
+
+    /** Returns the probes to send now. With {@code eager}, witnesses are asked early even if the suspect answers. */
+    List<Probe> nextRound(long now, boolean eager) {
+        witnesses.removeIf(witness -> !witness.isPending && witness.report.state() == State.UNREACHABLE);
+        List<Probe> due = new ArrayList<>(List.of(suspect));
+        // At a shared address, it may take several connections to find another node.
+        boolean early = suspect.report.state() == State.NOT_READY && nodes.isShared(suspect.route.address());
+        if (eager || isSilent(now) || now - subject.sinceNanos >= patienceNanos() / (early ? 2 : 1)) {
+            if (now - nextWitnessNanos >= 0
+                    && openedWitnesses < MAX_WITNESSES
+                    && witnesses.stream().noneMatch(this::isUseful)) {
+                nextWitness(now).ifPresent(route -> {
+                    witnesses.add(new Probe(route));
+                    openedWitnesses++;
+                    nextWitnessNanos = now + witnessPauseNanos;
+                    if (openedWitnesses >= QUICK_WITNESSES) {
+                        witnessPauseNanos += witnessPauseNanos / 2;
+                    }
+                });
+            }
+            due.addAll(witnesses);
+        }
+        due.removeIf(probe -> probe.isPending);
+        for (Probe probe : due) {
+            probe.isPending = true;
+            probe.askedNanos = now;
+        }
+        return due;
+    }
+
+    Duration pause(long now) {
+        return Times.clamp(
+                Duration.ofNanos(now - startNanos).minus(Times.ELECTION).dividedBy(4), step, Times.PROBE_TIMEOUT);
+    }
+
+    /** If the suspect answers, the leader comes first: only its answer proves at once that the suspect is at fault. */
+    private Optional<Route> nextWitness(long now) {
+        String address = suspect.route.address();
+        boolean mayReconnect = nodes.isShared(address) || (isMute(now) && !isWitness(address));
+        return Stream.concat(
+                        Stream.of(nodes.home(), isSilent(now) ? nodes.home() : nodes.leaderOrHome()),
+                        nodes.inTurnAfter(address).stream())
+                .map(nodes::route)
+                .filter(route -> !uses(route))
+                .findFirst()
+                .or(() -> mayReconnect ? Optional.of(nodes.spareRoute(address)) : Optional.empty());
+    }
+
+    /** A further connection may have reached the suspect again, which helps only if the first one is dead. */
+    private boolean isUseful(Probe witness) {
+        Report report = witness.report;
+        boolean isSuspect = report.node().equals(suspect.report.node()) && !isSilent(witness.askedNanos);
+        return report.state() == State.LEADS || (!isSuspect && (report.serves() || report.state() == State.DEGRADED));
+    }
+
+    /**
+     * Returns whether the answer of this witness is a reason to move there. Times count until the witness was asked: if
+     * this process was paused since then, the answer of the suspect may be unread.
+     */
+    boolean convicts(Probe witness) {
+        long asked = witness.askedNanos;
+        if (witness == suspect
+                || nodes.leader.isEmpty()
+                || !witness.report.leader().equals(nodes.leader)) {
+            return false;
+        }
+        if (isSilent(asked)) {
+            return isBehind() || (isUseful(witness) && isMute(asked));
+        }
+        if (!isUseful(witness) || (suspect.report.state() == State.LEADS && !isBehind())) {
+            return false;
+        }
+        // A follower names a dead leader until its election timeout has passed.
+        long waited = asked - subject.sinceNanos;
+        boolean leaderLives = witness.report.state() == State.LEADS
+                || isBehind()
+                || (waited >= Times.ELECTION.toNanos() && !isWitness(nodes.leader));
+        return leaderLives && waited >= patienceNanos();
+    }
+
+    /** Returns whether the search knows better than a timeout or a refusal on this route where to go. */
+    boolean overrules(Route route, long now) {
+        boolean answers = suspect.report.term() > 0 && !isSilent(now);
+        return route == suspect.route
+                && now - startNanos < Times.PROBE_TIMEOUT.toNanos()
+                && (answers || nodes.isShared(route.address()));
+    }
+
+    boolean uses(Route route) {
+        return route == suspect.route || witnesses.stream().anyMatch(witness -> witness.route == route);
+    }
+
+    /** Returns whether the suspect owes the answer to a probe. */
+    boolean isSilent(long now) {
+        return suspect.report.state() == State.UNREACHABLE
+                || (suspect.isPending && now - suspect.askedNanos >= step.toNanos());
+    }
+
+    /** Returns whether nothing at all has arrived from the suspect for too long. */
+    private boolean isMute(long now) {
+        return isSilent(now) && Math.min(now - subject.sinceNanos, now - suspect.route.heardNanos) >= patienceNanos();
+    }
+
+    /** Returns whether the suspect has missed a change of the leader. */
+    private boolean isBehind() {
+        return !suspect.route.leader.isEmpty() && !suspect.route.leader.equals(nodes.leader);
+    }
+
+    private boolean isWitness(String address) {
+        return witnesses.stream().anyMatch(witness -> witness.route.address().equals(address));
+    }
+
+    /** What has cost a node its leadership often keeps it from forwarding, too. */
+    private long patienceNanos() {
+        return patience.toNanos() / (isBehind() || nodes.wasJustDeposed(suspect.route.address()) ? 4 : 1);
+    }
+}

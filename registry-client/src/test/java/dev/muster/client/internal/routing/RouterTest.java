@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
+import dev.muster.client.internal.routing.Report.State;
+import dev.muster.v1.Reason;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** The decisions of the router. Its first home is the first endpoint, and the session begins with the leader B. */
+final class RouterTest {
+    private static final String A = "10.0.0.1:1";
+    private static final String B = "10.0.0.2:1";
+    private static final String C = "10.0.0.3:1";
+    private static final Duration TTL = Duration.ofSeconds(10);
+    private static final CallFailure NO_CONNECTION =
+            new CallFailure(ErrorMapper.error(Reason.REASON_UNAVAILABLE, ""), false, false);
+    private static final CallFailure REFUSED =
+            new CallFailure(ErrorMapper.error(Reason.REASON_TOO_OLD, ""), true, true);
+    private static final CallFailure NO_LEADER = new CallFailure(NO_CONNECTION.error(), true, true);
+
+    /** The nodes that answer probes. */
+    private final Map<String, Report> reports = new HashMap<>();
+
+    private final List<Route> probed = new ArrayList<>();
+    private final List<Route> closed = new ArrayList<>();
+    private final List<Route> streams = new ArrayList<>();
+    private final List<Runnable> answers = new ArrayList<>();
+    private final Traffic session = new Traffic(this::connect);
+    private long now;
+    private long wake = Long.MAX_VALUE;
+    private Router router = router(A, B, C);
+
+    @Test
+    void unreachableNodeIsSkippedForAWhileEvenAsTheLeader() {
+        assertThat(failHome(NO_CONNECTION)).isEqualTo(B);
+        assertThat(failHome(REFUSED)).isEqualTo(C);
+        assertThat(failHome(REFUSED)).isEqualTo(B);
+        name(A, 1);
+        assertThat(router.nodes().leaderOrHome()).isEqualTo(B);
+
+        pass(Times.AVOID);
+        name(A, 1);
+        assertThat(router.nodes().leaderOrHome()).isEqualTo(A);
+        assertThat(router.nodes().nextAfter(C)).isEqualTo(A);
+    }
+
+    @Test
+    void unreachableNodesAreTriedInTurn() {
+        router = router(A, A, B, C);
+        for (String next : List.of(B, C, A, B)) {
+            assertThat(failHome(NO_CONNECTION)).isEqualTo(next);
+        }
+    }
+
+    @Test
+    void memberThatLeftIsNotSelectedAnyMore() {
+        router = router(A);
+        router.memberChecked(B, true);
+        assertThat(failHome(NO_CONNECTION)).isEqualTo(B);
+        name(B, 1);
+        router.membersReported(List.of(C));
+        assertThat(router.nodes().addresses()).containsExactly(A);
+        assertThat(router.nodes().leaderOrHome()).isEqualTo(A);
+    }
+
+    @Test
+    void formerLeaderIsTriedLastAndAnEarlierTermIsIgnored() {
+        name(B, 1);
+        name(C, 2);
+        name(B, 1);
+        assertThat(router.nodes().leaderOrHome()).isEqualTo(C);
+        assertThat(failHome(REFUSED)).isEqualTo(C);
+    }
+
+    @Test
+    void leaderWithoutATermIsBelievedUnlessItWasJustReplaced() {
+        name(B, 7);
+        name(C, 0);
+        name(B, 0);
+        assertThat(router.nodes().leaderOrHome()).isEqualTo(C);
+    }
+
+    @Test
+    void homeIsNotBlamedWhileFollowersNameASilentLeader() {
+        Route home = openSession();
+        follow(B, 1, A, C);
+        waitFor(Duration.ofSeconds(2));
+        follow(C, 2, A, C);
+        pass(Times.MAX_STEP);
+        assertThat(streams).containsExactly(home, home);
+    }
+
+    @Test
+    void homeThatAnswersButDoesNotForwardIsLeft() {
+        openSession();
+        follow(B, 1, A, B, C);
+        waitFor(Times.PATIENCE.minusMillis(1));
+        assertThat(probed).extracting(Route::address).containsOnly(A);
+        pass(Times.STEP.multipliedBy(2));
+        assertThat(streams).extracting(Route::address).containsExactly(A, B);
+    }
+
+    @Test
+    void homeThatPausesBrieflyIsKept() {
+        openSession();
+        follow(B, 1, B, C);
+        waitFor(Times.PATIENCE.dividedBy(2));
+        router.served(session);
+        pass(TTL);
+        assertThat(probed).extracting(Route::address).containsOnly(A, B);
+        assertThat(streams).hasSize(1);
+    }
+
+    @Test
+    void searchAtASharedAddressIsBoundedAndClosesItsConnections() {
+        router = router(A);
+        Route home = openSession();
+        waitFor(Duration.ofMinutes(1));
+        assertThat(probed).doesNotHaveDuplicates().hasSize(1 + Search.MAX_WITNESSES);
+        router.served(session);
+        assertThat(closed).hasSize(Search.MAX_WITNESSES).doesNotContain(home);
+    }
+
+    @Test
+    void refusalReplacesTheConnectionToASharedAddressUnlessItIsNew() {
+        router = router(A);
+        Route first = router.nodes().route(A);
+        failHome(REFUSED);
+        assertThat(closed).isEmpty();
+        pass(Times.MIN_CONNECTION_AGE);
+        failHome(REFUSED);
+        router.failed(first, NO_CONNECTION, false);
+        assertThat(closed).containsExactly(first);
+    }
+
+    @Test
+    void callThatQueuesBehindOtherWritesCausesNoProbe() {
+        Traffic call = new Traffic(() -> {});
+        Route route = router.route(call, A);
+        router.heard(route);
+        router.awaits(call, Duration.ZERO);
+        for (int i = 0; i < 100; i++) {
+            pass(Times.STEP.dividedBy(2));
+            router.written(route);
+        }
+        assertThat(probed).isEmpty();
+        pass(Times.STEP);
+        assertThat(probed).containsExactly(route);
+    }
+
+    @Test
+    void slowAnswersDelayTheNextSearch() {
+        openSession();
+        follow(B, 1, A, B, C);
+        waitFor(Duration.ofMillis(300));
+        router.served(session);
+        probed.clear();
+        waitFor(Duration.ofMillis(400));
+        assertThat(probed).isEmpty();
+    }
+
+    @Test
+    void sessionWithoutACallerSendsNoProbeWhileItsLeaseHasTime() {
+        openSession();
+        router.awaits(session, Duration.ofSeconds(4));
+        pass(Duration.ofMillis(3_999));
+        assertThat(probed).isEmpty();
+        pass(Times.STEP);
+        assertThat(probed).isNotEmpty();
+    }
+
+    @Test
+    void afterAnOutageTheSearchBeginsLate() {
+        Route home = openSession();
+        router.sessionFailed(home, NO_LEADER, true, TTL);
+        pass(Times.OUTAGE);
+        router.sessionAccepted(home, B, 1);
+        follow(C, 2, B, C);
+        waitFor(Times.STORM_PATIENCE.minusMillis(1));
+        assertThat(probed).isEmpty();
+        pass(Times.MAX_STEP);
+        assertThat(router.nodes().home()).isNotEqualTo(A);
+    }
+
+    private Route openSession() {
+        connect();
+        Route home = streams.get(0);
+        router.heard(home);
+        router.sessionAccepted(home, B, 1);
+        return home;
+    }
+
+    private void connect() {
+        streams.add(router.routeSession(session));
+    }
+
+    private String failHome(CallFailure failure) {
+        router.failed(router.nodes().route(router.nodes().home()), failure, failure.answered());
+        return router.nodes().home();
+    }
+
+    private void name(String leader, long term) {
+        router.leaderNamed(router.nodes().route(router.nodes().home()), leader, term);
+    }
+
+    private void follow(String leader, long term, String... nodes) {
+        for (String node : nodes) {
+            reports.put(node, new Report(node.equals(leader) ? State.LEADS : State.FOLLOWS, node, leader, term));
+        }
+    }
+
+    private void waitFor(Duration time) {
+        router.awaits(session, Duration.ZERO);
+        pass(time);
+    }
+
+    private void pass(Duration time) {
+        long end = now + time.toNanos();
+        while (wake <= end) {
+            now = wake;
+            wake = Long.MAX_VALUE;
+            router.tick();
+            answers.forEach(Runnable::run);
+            answers.clear();
+        }
+        now = end;
+    }
+
+    private Router router(String... endpoints) {
+        return new Router(List.of(endpoints), () -> now, () -> 0, new Actions() {
+            @Override
+            public void probe(Route route, Consumer<Report> result) {
+                probed.add(route);
+                Report report = reports.get(route.address());
+                if (report != null) {
+                    answers.add(() -> result.accept(report));
+                }
+            }
+
+            @Override
+            public void probeCapacity(Route route, Consumer<Report> result) {
+                probe(route, result);
+            }
+
+            @Override
+            public void close(Route route) {
+                closed.add(route);
+            }
+
+            @Override
+            public void wakeAfter(Duration delay) {
+                wake = now + delay.toNanos();
+            }
+
+            @Override
+            public void refreshMembers() {}
+        });
+    }
+}
