@@ -22,6 +22,9 @@ public final class Patience {
      */
     public static final Duration RECOVERY = Duration.ofSeconds(16);
 
+    /** Until a write has its result. After an outage, a client waits 6 s for a silent node before it asks others. */
+    public static final Duration WRITE = Duration.ofSeconds(9);
+
     /** Until a lock that was closed is free: the default request timeout. */
     public static final Duration RELEASE = Duration.ofSeconds(10);
 

@@ -8,6 +8,7 @@ import dev.muster.testing.history.OutdatedView;
 import dev.muster.testing.history.Periods;
 import dev.muster.testing.history.RegistrationHistory;
 import dev.muster.testing.history.Span;
+import dev.muster.testing.history.WriteWait;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Checks that registrations and views work whenever a majority does, within the times of {@link Patience}, and that they report no false
+ * Checks that writes, registrations and views work whenever a majority does, within the times of {@link Patience}, and that they report no false
  * state. Stateless.
  */
 public final class Progress {
@@ -65,6 +66,19 @@ public final class Progress {
                 .anyMatch(listing -> listing.removed()
                         && listing.key().equals(key)
                         && listing.span().until() == moment);
+    }
+
+    /** Checks that each write gets its result. */
+    public static List<Violation> checkWrites(List<WriteWait> writes, Conditions conditions) {
+        return writes.stream()
+                .filter(write -> write.span().isLongerThan(Patience.WRITE))
+                .flatMap(write -> Patience.atMost(
+                        Patience.WRITE,
+                        Patience.calm(write.client(), conditions).within(write.span()),
+                        Guarantee.PROGRESS,
+                        write.client(),
+                        "a write waited"))
+                .toList();
     }
 
     /** Checks that each view becomes current, and tells its true age until then. Reports each view once. */

@@ -18,6 +18,7 @@ import dev.muster.testing.history.Listing;
 import dev.muster.testing.history.OutdatedView;
 import dev.muster.testing.history.Periods;
 import dev.muster.testing.history.RegistrationHistory;
+import dev.muster.testing.history.WriteWait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,16 @@ import org.junit.jupiter.api.Test;
 /** Each violation in a handwritten history is detected, and each correct history is accepted. */
 final class ProgressTest {
     private static final Periods NEVER = Periods.of();
+
+    @Test
+    void writeThatWaitsForTooLongWhileAMajorityWorksIsDetected() {
+        String client = CALM.healthy().keySet().iterator().next();
+        List<WriteWait> slow = List.of(new WriteWait(client, span(5, 15)));
+
+        assertOne(Progress.checkWrites(slow, CALM), Guarantee.PROGRESS, "a write waited from 5");
+        assertThat(Progress.checkWrites(slow, conditions(span(0, 10), span(12, END))))
+                .isEmpty();
+    }
 
     @Test
     void registrationThatIsListedInTimeIsAccepted() {

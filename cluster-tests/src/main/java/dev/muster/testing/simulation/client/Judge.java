@@ -84,6 +84,7 @@ final class Judge {
         checkRegistrations();
         checkLocks();
         violations.addAll(Progress.checkViews(observations.outdatedViews, conditions));
+        violations.addAll(Progress.checkWrites(observations.writes, conditions));
         violations.sort(Comparator.comparingLong(Violation::at));
         return violations;
     }

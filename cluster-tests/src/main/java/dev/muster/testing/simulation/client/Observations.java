@@ -13,6 +13,7 @@ import dev.muster.testing.history.QueueCall;
 import dev.muster.testing.history.RegistrationHistory;
 import dev.muster.testing.history.Sighting;
 import dev.muster.testing.history.Span;
+import dev.muster.testing.history.WriteWait;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,7 @@ final class Observations {
     final Map<String, Long> kills = new HashMap<>();
 
     final List<OutdatedView> outdatedViews = new ArrayList<>();
+    final List<WriteWait> writes = new ArrayList<>();
     final List<Holding> holdings = new ArrayList<>();
     final List<LockCall> lockCalls = new ArrayList<>();
     final List<QueueCall> queueCalls = new ArrayList<>();
@@ -59,6 +61,14 @@ final class Observations {
     Contention contention(int epoch) {
         return contentions.computeIfAbsent(
                 epoch, key -> new Contention(new ContendedInstance(Writer.SERVICE), new History(clock)));
+    }
+
+    /** Records a write as waiting, until the returned action is run. */
+    Runnable beginWrite(String client) {
+        int index = writes.size();
+        long from = clock.getAsLong();
+        writes.add(new WriteWait(client, new Span(from, Span.OPEN)));
+        return () -> writes.set(index, new WriteWait(client, new Span(from, clock.getAsLong())));
     }
 
     /** Records a call as abandoned, until the returned action gives it a result. */

@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The event loop of a client on a simulated host, and its workers. Not thread-safe. */
-final class SimulatedLoop implements EventLoop {
+public final class SimulatedLoop implements EventLoop {
     private final Host host;
     private @Nullable SimulatedWorker running;
     private boolean closed;
 
-    SimulatedLoop(Host host) {
+    public SimulatedLoop(Host host) {
         this.host = host;
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** The replicated log of one cluster: the disks of its members, the links between them, and what is committed. Not thread-safe. */
 public final class SimulatedLog {
@@ -151,11 +152,20 @@ public final class SimulatedLog {
         }
     }
 
+    /** Followers take their leader for dead if its host completes no handshake. Has no effect for another member. */
+    public void noticeLostHost(String lost) {
+        succeed(lost, node -> !network.reaches(lost, node.name()));
+    }
+
     /** Followers that see the connections of their leader close start elections, the one with the longest log first. */
     private void closeConnections(String ended) {
+        succeed(ended, node -> network.reaches(ended, node.name()) && network.reaches(node.name(), ended));
+    }
+
+    private void succeed(String ended, Predicate<RaftNode> notices) {
         List<RaftNode> witnesses = processes.values().stream()
                 .filter(node -> !node.host().isKilled() && node.leader().equals(ended))
-                .filter(node -> network.reaches(ended, node.name()) && network.reaches(node.name(), ended))
+                .filter(notices)
                 .sorted(Comparator.comparingLong((RaftNode node) -> -node.disk().lastIndex())
                         .thenComparing(RaftNode::name))
                 .toList();

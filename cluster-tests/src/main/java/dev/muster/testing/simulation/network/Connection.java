@@ -16,6 +16,7 @@ final class Connection {
     private final Runnable onLost;
     private final Set<ServerEnd<?, ?>> serverEnds = new LinkedHashSet<>();
     private boolean open = true;
+    private boolean dead;
 
     /** {@code onLost} runs at the client when it learns that the connection has ended. */
     Connection(SimulatedNetwork network, Host client, SimulatedNetwork.Port port, Runnable onLost) {
@@ -23,8 +24,8 @@ final class Connection {
         this.client = client;
         this.port = port;
         this.onLost = onLost;
-        this.toServer = new Pipe(network, client, port.host());
-        this.toClient = new Pipe(network, port.host(), client);
+        this.toServer = new Pipe(network, client, port.host(), this::dropsPackets);
+        this.toClient = new Pipe(network, port.host(), client, this::dropsPackets);
         network.opened(this);
         client.onKill(this::close);
         port.host().onKill(this::close);
@@ -36,6 +37,18 @@ final class Connection {
 
     SimulatedNetwork.Port port() {
         return port;
+    }
+
+    void setDead(boolean value) {
+        dead = value;
+    }
+
+    private boolean dropsPackets() {
+        return dead || network.isBlocked(client.name(), port.address());
+    }
+
+    boolean isUsed() {
+        return !serverEnds.isEmpty();
     }
 
     boolean concerns(String machine) {

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** One direction of a connection. What is sent arrives in order, as a task of the receiver; during a cut it waits. */
 final class Pipe {
@@ -21,9 +22,11 @@ final class Pipe {
     private final Scheduler scheduler;
     private final Host from;
     private final Host to;
+    private final BooleanSupplier dropsPackets;
     private final Deque<Packet> packets = new ArrayDeque<>();
 
-    Pipe(SimulatedNetwork network, Host from, Host to) {
+    Pipe(SimulatedNetwork network, Host from, Host to, BooleanSupplier dropsPackets) {
+        this.dropsPackets = dropsPackets;
         this.network = network;
         this.scheduler = network.scheduler();
         this.from = from;
@@ -51,7 +54,7 @@ final class Pipe {
     }
 
     private void deliver() {
-        if (!network.reaches(from.name(), to.name())) {
+        if (dropsPackets.getAsBoolean() || !network.reaches(from.name(), to.name())) {
             network.onNextRepair(
                     () -> scheduler.schedule(scheduler.between(Duration.ZERO, RETRANSMISSION), this::deliver));
             return;

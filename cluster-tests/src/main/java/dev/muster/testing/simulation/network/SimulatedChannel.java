@@ -115,9 +115,9 @@ final class SimulatedChannel extends ManagedChannel {
     }
 
     private void knock() {
-        String machine = network.machine(address);
-        Optional<SimulatedNetwork.Port> port = network.port(address);
-        if (!network.reaches(host.name(), machine) || !network.reaches(machine, host.name())) {
+        String target = network.resolve(address);
+        Optional<SimulatedNetwork.Port> port = network.port(target);
+        if (!network.connects(host.name(), target)) {
             host.schedule(CONNECT_TIMEOUT, () -> failed("connection timed out"));
         } else if (port.isEmpty()) {
             failed("Connection refused");

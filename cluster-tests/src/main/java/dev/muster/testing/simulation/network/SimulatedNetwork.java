@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The network between the hosts of a simulation. It behaves like gRPC over TCP: a connection keeps the order of its messages, holds them
@@ -26,7 +28,7 @@ public final class SimulatedNetwork {
     private static final Duration USUAL_DELAY = Duration.ofMillis(2);
 
     /** A process that listens, with its services. */
-    record Port(Host host, HandlerRegistry services) {}
+    record Port(Host host, String address, HandlerRegistry services) {}
 
     /** A fault of the network, which lasts until it is repaired. */
     public interface Cut {
@@ -38,6 +40,10 @@ public final class SimulatedNetwork {
     private final Map<String, String> machines = new HashMap<>();
     private final Set<Connection> connections = new LinkedHashSet<>();
     private final List<BiPredicate<String, String>> cuts = new ArrayList<>();
+    /** Rules about a calling machine and an address. */
+    private final List<BiPredicate<String, String>> blockedPorts = new ArrayList<>();
+
+    private final Map<String, Supplier<String>> balancers = new HashMap<>();
     private final List<Runnable> repairActions = new ArrayList<>();
     private Duration longestDelay = USUAL_DELAY;
 
@@ -50,7 +56,7 @@ public final class SimulatedNetwork {
         if (port(address).isPresent()) {
             throw new IllegalStateException(address + " is in use (expected: the earlier process was killed)");
         }
-        ports.put(address, new Port(host, services));
+        ports.put(address, new Port(host, address, services));
         machines.put(address, host.name());
     }
 
@@ -82,8 +88,64 @@ public final class SimulatedNetwork {
     /** Drops all packets from one machine to another for which the rule holds. */
     public Cut cut(BiPredicate<String, String> rule) {
         cuts.add(rule);
+        return repairedBy(() -> cuts.remove(rule));
+    }
+
+    /** Drops the packets between these machines and one port, as a firewall does. */
+    public Cut blockPort(String address, Predicate<String> callers) {
+        BiPredicate<String, String> rule = (from, to) -> to.equals(address) && callers.test(from);
+        blockedPorts.add(rule);
+        return repairedBy(() -> blockedPorts.remove(rule));
+    }
+
+    /** Drops the packets of one connection that this machine has opened, preferably one in use. New connections work. */
+    public Cut silenceConnection(String machine) {
+        List<Connection> used =
+                openedBy(machine).stream().filter(Connection::isUsed).toList();
+        List<Connection> opened = used.isEmpty() ? openedBy(machine) : used;
+        if (opened.isEmpty()) {
+            return () -> {};
+        }
+        Connection dead = opened.get(scheduler.random().nextInt(opened.size()));
+        dead.setDead(true);
+        return repairedBy(() -> dead.setDead(false));
+    }
+
+    /** Returns the addresses at which the connections of this machine end, of those that carry a call. */
+    public List<String> usedAddresses(String machine) {
+        return openedBy(machine).stream()
+                .filter(Connection::isUsed)
+                .map(connection -> connection.port().address())
+                .toList();
+    }
+
+    private List<Connection> openedBy(String machine) {
+        return connections.stream()
+                .filter(connection -> connection.client().name().equals(machine))
+                .toList();
+    }
+
+    /** Passes each new connection to this address on to the one that {@code backend} selects. */
+    public void balance(String address, Supplier<String> backend) {
+        balancers.put(address, backend);
+    }
+
+    String resolve(String address) {
+        return balancers.getOrDefault(address, () -> address).get();
+    }
+
+    /** Returns whether the machine can open a connection to the address, or learns that nobody listens there. */
+    public boolean connects(String from, String address) {
+        return reaches(from, machine(address)) && reaches(machine(address), from) && !isBlocked(from, address);
+    }
+
+    boolean isBlocked(String from, String address) {
+        return !blockedPorts.isEmpty() && blockedPorts.stream().anyMatch(rule -> rule.test(from, address));
+    }
+
+    private Cut repairedBy(Runnable repair) {
         return () -> {
-            cuts.remove(rule);
+            repair.run();
             List<Runnable> actions = List.copyOf(repairActions);
             repairActions.clear();
             actions.forEach(Runnable::run);

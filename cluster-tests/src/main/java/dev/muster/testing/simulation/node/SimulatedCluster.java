@@ -94,6 +94,11 @@ public final class SimulatedCluster {
         });
     }
 
+    /** Lets the followers of this node elect at once, if they do not reach it. */
+    public void noticeLostHost(SimulatedNode node) {
+        log.noticeLostHost(node.name());
+    }
+
     /** Lets each node take a snapshot. A node that lacks entries then receives the snapshot of the leader. */
     public void takeSnapshot() {
         nodes.forEach(SimulatedNode::takeSnapshot);

@@ -29,6 +29,13 @@ final class NodeFaults {
                 ofNode(Fault.NODE_STOPPED, this::stop),
                 ofNode(Fault.NODE_HANGS, node -> hang(List.of(node))),
                 ofNode(Fault.NODE_LOSES_POWER, this::losePower),
+                ofNode(Fault.NODE_HOST_SILENT, node -> last(world.silence(node))),
+                ofNode(
+                        Fault.NODE_PORT_BLOCKED,
+                        node -> last(network.blockPort(node.address(), from -> !is(node, from)))),
+                ofNode(Fault.NODE_CANNOT_FORWARD, this::blockForwarding),
+                ofNode(Fault.NODE_CONNECTION_DEAD, node -> last(network.silenceConnection(node.name()))),
+                this::silenceConnection,
                 ofNode(Fault.NODE_CUT_FROM_PEERS, node -> cut(bothWays((from, to) -> is(node, from) && isNode(to)))),
                 ofNode(Fault.NODE_CUT_ONE_WAY, this::cutOneWay),
                 ofNode(Fault.NODE_CUT_FROM_CLIENTS, node -> cut(bothWays((from, to) -> is(node, from) && !isNode(to)))),
@@ -106,7 +113,25 @@ final class NodeFaults {
     }
 
     private void cut(BiPredicate<String, String> rule) {
-        Cut cut = network.cut(rule);
+        last(network.cut(rule));
+    }
+
+    /** The node reaches the Raft ports of the others, but not the client port of one of them: of the leader, if it follows. */
+    private void blockForwarding(SimulatedNode node) {
+        SimulatedNode next = nodes().get((nodes().indexOf(node) + 1) % nodes().size());
+        SimulatedNode target =
+                world.cluster().leader().filter(leader -> !leader.equals(node)).orElse(next);
+        last(network.blockPort(target.address(), from -> is(node, from)));
+    }
+
+    /** Among the faults of nodes, because no lock of 5 s is promised to outlast two faults at once. */
+    private void silenceConnection() {
+        String application = world.anyOf(world.applications.all()).name();
+        Fault.APPLICATION_CONNECTION_DEAD.note(world.scheduler, application);
+        last(network.silenceConnection(application));
+    }
+
+    private void last(Cut cut) {
         last();
         cut.repair();
     }

@@ -67,6 +67,11 @@ final class Scenario {
     }
 
     private List<String> endpoints() {
+        if (!twoSites && world.chance(30)) {
+            Fault.ENDPOINT_IS_A_BALANCER.note(scheduler, Balancer.ADDRESS);
+            Balancer.start(world);
+            return List.of(Balancer.ADDRESS);
+        }
         List<String> endpoints =
                 new ArrayList<>(World.FIRST_SITE.stream().map(Member::address).toList());
         if (twoSites) {

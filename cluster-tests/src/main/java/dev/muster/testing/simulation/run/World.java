@@ -26,6 +26,7 @@ final class World {
     /** Two clocks differ by less than a second. */
     private static final Duration CLOCK_ERROR = Duration.ofMillis(500);
 
+    private static final Duration LOST_HOST = Duration.ofMillis(230);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     final Scheduler scheduler;
@@ -85,6 +86,13 @@ final class World {
         } while (!cluster.isReady() || !cluster.hasBegun());
         scheduler.trace("REPAIRED", "all nodes serve");
         applications.registryWorks(true);
+    }
+
+    /** Drops all packets of the node's machine. If the node leads, its followers notice that before their timeout. */
+    SimulatedNetwork.Cut silence(SimulatedNode node) {
+        var unused = scheduler.schedule(
+                scheduler.between(LOST_HOST, LOST_HOST.plusMillis(100)), () -> cluster.noticeLostHost(node));
+        return network.isolate(node.name());
     }
 
     /** Lets some time pass. */
