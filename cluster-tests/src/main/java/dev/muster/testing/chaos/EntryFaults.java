@@ -11,11 +11,14 @@ import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Faults that stop entries, but no heartbeats. A large write reveals the connections that carry entries. Stateless. */
 final class EntryFaults {
-    /** More than a heartbeat or a TLS handshake has. */
-    private static final int LARGE_BYTES = 3_500;
+    /** More than any other message has. The pings that test the MTU have 10 KB. */
+    private static final int LARGE_BYTES = 12_000;
+
+    private static final int PARTS = 3;
 
     private EntryFaults() {}
 
@@ -39,10 +42,12 @@ final class EntryFaults {
 
     /** Returns when the write has killed a connection at each port. An overloaded leader may be deposed before that. */
     private static Nemesis.InjectedFault writeLarge(TestCluster cluster, TestNode leader, List<TcpProxy> ports) {
-        var unused = cluster.clientOf(leader)
-                .writeDirectAsync(Change.register(ServiceInstance.of("large", "entry")
+        List<Change> batch = IntStream.range(0, PARTS)
+                .<Change>mapToObj(i -> Change.register(ServiceInstance.of("large", "part-" + i)
                         .endpoint("grpc", "10.0.0.1", 8080)
-                        .metadata("value", "x".repeat(LARGE_BYTES))));
+                        .metadata("value", "x".repeat(LARGE_BYTES / PARTS))))
+                .toList();
+        var unused = cluster.clientOf(leader).writeAllDirectAsync(batch);
         await("the fault has an effect: a large entry is lost")
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> ports.stream().allMatch(port -> port.killedConnections() > 0)
