@@ -39,7 +39,7 @@ final class Fleet {
         this.lab = lab;
         launch("python", Program.python(), "-B", Lab.SCRIPTS + "/clients.py");
         launch("nodejs", Program.node(), Lab.SCRIPTS + "/clients.mjs");
-        launch(JAVA, Lab.java(JavaClients.class));
+        launch(JAVA, lab.java(JavaClients.class));
     }
 
     private void launch(String language, String... command) {

@@ -83,9 +83,12 @@ final class Lab implements AutoCloseable {
                         Path.of(System.getenv("MUSTER_KEY"))));
     }
 
-    static String[] java(Class<?> main) {
+    /** Uses the JDK that the launcher has selected for the nodes. Newer ones need less time for a TLS handshake. */
+    String[] java(Class<?> main) {
+        String java = await("a node starts its JVM, see " + folder)
+                .until(() -> server(nodes.get(0)).info().command().orElse(""), command -> command.endsWith("/java"));
         return new String[] {
-            Program.JAVA,
+            java,
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
             "-Xmn32m",
