@@ -68,6 +68,7 @@ public final class MusterServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MusterServer.class);
     private static final Duration CENSUS_INTERVAL = Duration.ofSeconds(5);
 
+    private static final Duration FAILOVER_PREPARATION_INTERVAL = Duration.ofSeconds(10);
     private static final Duration MEMBERSHIP_CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private final ServerConfig config;
@@ -227,6 +228,7 @@ public final class MusterServer implements AutoCloseable {
                 founding.self().clientAddress(),
                 this::taskFailed);
         watchChecks(started);
+        loop.every(FAILOVER_PREPARATION_INTERVAL, () -> running.prepareFailover(started));
         reports.serve(started);
         reports.add("started version " + Version.CURRENT + " with storage id " + identity.storageId() + " after "
                 + (folder.cleanlyClosed() ? "an orderly stop" : "a first start or a crash"));

@@ -104,6 +104,16 @@ public final class RegistryServices implements AutoCloseable {
         return unreachable.problem();
     }
 
+    /** Connects to the members that may become the leader. Called periodically. */
+    void prepareFailover(Replica replica) {
+        String leader = replica.leadership().leader();
+        replica.members().stream()
+                .filter(member -> !leader.isEmpty()
+                        && !member.node().equals(leader)
+                        && !member.node().equals(replica.node()))
+                .forEach(member -> leaderLink.prepareFor(member.clientAddress()));
+    }
+
     /** Stops the components. The client port must not accept calls any more. */
     @Override
     public void close() {

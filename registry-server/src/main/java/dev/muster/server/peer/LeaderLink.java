@@ -76,6 +76,15 @@ public final class LeaderLink implements Freshness.LeaderConfirm, ReplicaListene
         }
     }
 
+    /**
+     * Keeps a tested connection to the node at host:port, so that forwarded calls wait for no handshake if that node
+     * becomes the leader.
+     */
+    public void prepareFor(String address) {
+        ChannelPool.Lease lease = take(address);
+        var unused = new PortProbes(connector).on(lease.channel()).whenComplete((outcome, failure) -> lease.close());
+    }
+
     /** Returns the deadline for a call on one of the channels. */
     public Deadline deadlineAfter(Duration timeout) {
         return connector.deadlineAfter(timeout);

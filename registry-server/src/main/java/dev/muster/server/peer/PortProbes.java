@@ -60,7 +60,7 @@ record PortProbes(NodeConnector connector) {
         return outcome;
     }
 
-    static Outcome outcomeOf(Status failure) {
+    private static Outcome outcomeOf(Status failure) {
         if (isSilence(failure)) {
             return Outcome.UNREACHABLE;
         }

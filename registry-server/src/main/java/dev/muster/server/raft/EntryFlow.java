@@ -30,6 +30,7 @@ final class EntryFlow {
     private long lastQuestion;
     private int idleAnswers;
     private int idleOnConnection;
+    private boolean isRepeating;
     private int patience = REPLACE_AFTER;
     private PeerView view = PeerView.getDefaultInstance();
 
@@ -56,6 +57,7 @@ final class EntryFlow {
         isWaiting = false;
         idleAnswers = 0;
         idleOnConnection = 0;
+        isRepeating = false;
         patience = REPLACE_AFTER;
     }
 
@@ -74,7 +76,9 @@ final class EntryFlow {
         boolean progresses = answer.getBusy() || answer.getPartialBytes() > view.getPartialBytes();
         view = answer;
         if (progresses) {
-            idleAnswers = 0;
+            // A new connection may deliver the beginning of the request again, and then fail like the old one.
+            idleAnswers = isRepeating ? idleAnswers : 0;
+            isRepeating = false;
             idleOnConnection = 0;
         } else if (isWaiting) {
             idleAnswers++;
@@ -84,6 +88,7 @@ final class EntryFlow {
             return false;
         }
         idleOnConnection = 0;
+        isRepeating = true;
         patience = Math.min(MAX_PATIENCE, 2 * patience);
         return true;
     }

@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Pings the Raft ports of all other members. {@link #run} is called once a second, which keeps an idle connection open to
- * each member: elections need it, see {@link RaftPortPinger}. Health checks use the results. Thread-safe.
+ * Pings the Raft ports of all other members. {@link #run} is called once a second, which keeps idle connections open to
+ * each member: elections need them, see {@link RaftPortPinger}. Health checks use the results. Thread-safe.
  */
 final class MemberPings implements AutoCloseable {
     /** While the members answer quickly, only one of this many pings tries a new connection. */
@@ -40,7 +40,7 @@ final class MemberPings implements AutoCloseable {
     private long connectsUntil;
     private final RaftPortPinger ports;
 
-    /** A large ping that is lost blocks its connection, so it must not use the one that elections need. */
+    /** A large ping that is lost blocks its connection, so it must not use those that elections need. */
     private final PeerConnector largeConnections;
 
     private final RaftPortPinger largePings;

@@ -356,6 +356,9 @@ final class PeerAppender extends LogAppenderBase {
             try {
                 getLeaderState().checkHealth(getFollower());
                 abortStalledAppend();
+                if (unreachable) {
+                    heartbeatLink.replace();
+                }
                 append(heartbeatLink, getFollower().getNextIndex(), List.of());
                 if (unreachable && !installing) {
                     // Entries that were sent before the failure may never arrive on the old connection.

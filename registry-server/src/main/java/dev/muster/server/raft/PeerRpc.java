@@ -148,6 +148,7 @@ final class PeerRpc implements RaftServerRpc {
         } catch (RefusedException | SocketTimeoutException | ConnectException e) {
             throw e;
         } catch (IOException disconnected) {
+            link.replace();
             return link.call(kind, request, parser);
         }
     }

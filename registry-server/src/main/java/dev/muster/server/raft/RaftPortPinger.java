@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * Pings the Raft ports of other nodes, on the idle connection that {@link PeerConnector} keeps: a TLS handshake each second would take a
+ * Pings the Raft ports of other nodes, on the idle connections that {@link PeerConnector} keeps: a TLS handshake each second would take a
  * considerable part of a small machine. The pings also ensure that an election finds a working connection.
  *
  * <p>Thread-safe; each running ping occupies a thread.
@@ -84,6 +84,9 @@ public final class RaftPortPinger implements AutoCloseable {
             Optional<byte[]> answer = link.ping(topic, content);
             link.release();
             return answer;
+        } catch (IOException e) {
+            connector.discardIdle(address);
+            throw e;
         }
     }
 
@@ -95,9 +98,13 @@ public final class RaftPortPinger implements AutoCloseable {
             }
         }
         long connected = System.nanoTime();
-        Optional<byte[]> health;
         try {
-            health = exchange(address, PingTopic.HEALTH, new byte[0], TIMEOUT_MILLIS);
+            Optional<byte[]> health = exchange(address, PingTopic.HEALTH, new byte[0], TIMEOUT_MILLIS);
+            Duration roundTrip = Duration.ofNanos(Math.max(connected - start, System.nanoTime() - connected));
+            connector.replenish(address, TIMEOUT_MILLIS);
+            return new PingReply(
+                    roundTrip,
+                    health.isPresent() ? Optional.of(StatusResponse.parseFrom(health.get())) : Optional.empty());
         } catch (SocketTimeoutException silence) {
             throw connects
                     ? new IOException(
@@ -105,9 +112,6 @@ public final class RaftPortPinger implements AutoCloseable {
                             silence)
                     : silence;
         }
-        Duration roundTrip = Duration.ofNanos(Math.max(connected - start, System.nanoTime() - connected));
-        return new PingReply(
-                roundTrip, health.isPresent() ? Optional.of(StatusResponse.parseFrom(health.get())) : Optional.empty());
     }
 
     /** Does not wait for running pings; they end after their timeout at the latest. */

@@ -28,6 +28,17 @@ final class EntryFlowTest {
     }
 
     @Test
+    void theRepeatedBeginningOfARequestIsNoProgress() {
+        assertThat(replacementMillis(
+                        1_800,
+                        millis -> PeerView.newBuilder()
+                                .setPartialBytes(millis > 600 ? 100 : 0)
+                                .build()))
+                .containsExactly(600);
+        assertThat(flow.isStalled()).isTrue();
+    }
+
+    @Test
     void aSlowDiskIsProgress() {
         assertThat(replacementMillis(
                         50_000, millis -> PeerView.newBuilder().setBusy(true).build()))

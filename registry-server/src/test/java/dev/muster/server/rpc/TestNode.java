@@ -42,7 +42,7 @@ public final class TestNode implements AutoCloseable {
     final NodeMetrics metrics = new NodeMetrics("1.0-test");
     public final RpcServer server;
     public final Replica replica;
-    final ManagedChannel channel;
+    public final ManagedChannel channel;
     private final PeerCalls calls = new PeerCalls(NodeTls.OFF);
     private final RegistryServices services;
     /** Applies the log of a leader that stands alone. */
@@ -95,7 +95,7 @@ public final class TestNode implements AutoCloseable {
         return new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + server.port();
     }
 

@@ -2,25 +2,35 @@
 package dev.muster.server.raft.transport;
 
 import java.io.Closeable;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all {@link PeerLink}s of a node share: the protection of their connections, and one idle connection to each other
- * node, which the next link uses. A TLS handshake takes longer than a vote, and an election needs several requests in a
- * row.
- *
- * <p>Idle connections are replaced every minute, so that certificates that are not accepted any more are noticed.
- * Thread-safe.
+ * What all {@link PeerLink}s of a node share: the protection of their connections, and idle connections to each other
+ * node, which the next links use. A TLS handshake takes longer than a vote, and during a failover it competes with those of
+ * clients. Thread-safe.
  */
 public final class PeerConnector implements Closeable {
-    private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** A new leader needs one for heartbeats and one for entries, while a ping may use the third. */
+    static final int IDLE_CONNECTIONS = 3;
+
+    /** One idle connection is replaced this often, so that certificates that are not accepted any more are noticed. */
+    private static final long RENEWAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final PeerSecurity security;
-    private final Map<InetSocketAddress, Connection> idle = new HashMap<>();
+
+    /** The connections are used in turn, so that the pings test each of them. */
+    private final Map<InetSocketAddress, Deque<Connection>> idle = new HashMap<>();
+
     private boolean closed;
 
     /** {@code security} protects the connections. */
@@ -33,29 +43,54 @@ public final class PeerConnector implements Closeable {
         return security;
     }
 
-    /** Removes and returns the idle connection to this address; null if there is none. It may have ended meanwhile. */
-    synchronized @Nullable Connection takeIdle(InetSocketAddress address) {
-        Connection connection = idle.remove(address);
-        if (connection != null && connection.ageNanos() > MAX_AGE_NANOS) {
-            connection.close();
-            return null;
+    /** Opens one further idle connection if there are too few, or if a renewal is due. Blocks meanwhile. */
+    public void replenish(InetSocketAddress address, int timeoutMillis) throws IOException {
+        if (needsConnection(address)) {
+            try (PeerLink link = new PeerLink(address, this, timeoutMillis, timeoutMillis)) {
+                link.replace();
+                // With TLS 1.3, only an answer shows that the other side has accepted the certificate.
+                var unused = link.ping(PingTopic.HEALTH, new byte[0]);
+                link.release();
+            }
         }
-        return connection;
+    }
+
+    private synchronized boolean needsConnection(InetSocketAddress address) {
+        Deque<Connection> connections = idleTo(address);
+        return connections.size() < IDLE_CONNECTIONS
+                || connections.stream().allMatch(connection -> connection.ageNanos() > RENEWAL_NANOS);
+    }
+
+    /** Removes and returns an idle connection to this address; null if there is none. It may have ended meanwhile. */
+    synchronized @Nullable Connection takeIdle(InetSocketAddress address) {
+        return idleTo(address).poll();
     }
 
     /** Takes over a connection on which no reply is pending. */
     synchronized void keepIdle(InetSocketAddress address, Connection connection) {
-        Connection surplus = closed ? connection : idle.put(address, connection);
-        if (surplus != null) {
-            surplus.close();
+        Deque<Connection> connections = idleTo(address);
+        connections.add(connection);
+        if (closed || connections.size() > IDLE_CONNECTIONS) {
+            Connection oldest = Collections.max(connections, Comparator.comparingLong(Connection::ageNanos));
+            connections.remove(oldest);
+            oldest.close();
         }
+    }
+
+    /** Closes the idle connections to this address. If one has failed, the others have probably, too. */
+    public synchronized void discardIdle(InetSocketAddress address) {
+        idleTo(address).forEach(Connection::close);
+        idle.remove(address);
+    }
+
+    private Deque<Connection> idleTo(InetSocketAddress address) {
+        return idle.computeIfAbsent(address, added -> new ArrayDeque<>());
     }
 
     /** Closes the idle connections. Links can still connect. */
     @Override
     public synchronized void close() {
         closed = true;
-        idle.values().forEach(Connection::close);
-        idle.clear();
+        List.copyOf(idle.keySet()).forEach(this::discardIdle);
     }
 }
