@@ -14,6 +14,9 @@ import java.util.function.Consumer;
 final class NodeFaults {
     private static final Duration LONGEST_STOP = Duration.ofSeconds(3);
 
+    /** A leader whose client port is blocked has yielded after this time. */
+    private static final Duration LONGEST_YIELD = Duration.ofSeconds(4);
+
     private final World world;
     private final SimulatedNetwork network;
 
@@ -30,9 +33,7 @@ final class NodeFaults {
                 ofNode(Fault.NODE_HANGS, node -> hang(List.of(node))),
                 ofNode(Fault.NODE_LOSES_POWER, this::losePower),
                 ofNode(Fault.NODE_HOST_SILENT, node -> last(world.silence(node))),
-                ofNode(
-                        Fault.NODE_PORT_BLOCKED,
-                        node -> last(network.blockPort(node.address(), from -> !is(node, from)))),
+                ofNode(Fault.NODE_PORT_BLOCKED, this::blockPort),
                 ofNode(Fault.NODE_CANNOT_FORWARD, this::blockForwarding),
                 ofNode(Fault.NODE_CONNECTION_DEAD, node -> last(network.silenceConnection(node.name()))),
                 this::silenceConnection,
@@ -114,6 +115,16 @@ final class NodeFaults {
 
     private void cut(BiPredicate<String, String> rule) {
         last(network.cut(rule));
+    }
+
+    private void blockPort(SimulatedNode node) {
+        Cut cut = network.blockPort(node.address(), from -> !is(node, from));
+        if (node.replica().leadership().leads()) {
+            world.applications.registryWorks(false);
+            world.scheduler.runFor(LONGEST_YIELD);
+            world.applications.registryWorks(true);
+        }
+        last(cut);
     }
 
     /** The node reaches the Raft ports of the others, but not the client port of one of them: of the leader, if it follows. */

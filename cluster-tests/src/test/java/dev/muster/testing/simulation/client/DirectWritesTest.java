@@ -141,7 +141,7 @@ final class DirectWritesTest {
 
         assertThat(await(write).position().epochId())
                 .isEqualTo(restored.committedState().epochId());
-        assertThat(loss.methods).contains("Confirm");
+        assertThat(loss.methods).containsSubsequence("Register", "Status", "Register");
     }
 
     @Test

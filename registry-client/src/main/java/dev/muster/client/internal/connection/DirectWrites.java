@@ -6,6 +6,7 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.ConfirmRequest;
+import dev.muster.v1.StatusRequest;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,8 @@ import java.util.random.RandomGenerator;
  * that is safe. Thread-safe.
  */
 public final class DirectWrites {
+    private static final int KEYS_FROM_A_STATUS = 3;
+
     private final EventLoop loop;
     private final UnaryCalls calls;
     private final Duration timeout;
@@ -56,6 +59,7 @@ public final class DirectWrites {
         private final Q request;
         private final Supplier<WriteAttempts> newAttempts;
         private final long deadline = loop.nanoTime() + timeout.toNanos();
+        private int newKeys;
         private final CompletableFuture<R> result = new CompletableFuture<>();
 
         Write(MethodDescriptor<Q, R> method, Q request, Supplier<WriteAttempts> newAttempts) {
@@ -103,18 +107,20 @@ public final class DirectWrites {
             Futures.whenDone(result, (response, failure) -> call.cancel(false));
         }
 
-        /** The key was too old, and no attempt with it can be executed. A status could come from a node that lags. */
+        /** The key was too old, and no attempt with it can be executed. The client may reach only followers. */
         private void beginWithNewKey() {
-            Futures.whenDone(
-                    calls.read(ClusterGrpc.getConfirmMethod(), ConfirmRequest.getDefaultInstance(), deadline),
-                    (newest, failure) -> {
-                        if (newest != null) {
-                            keys.observe(newest);
-                            begin();
-                        } else if (failure != null) {
-                            result.completeExceptionally(failure);
-                        }
-                    });
+            // If a status was too old, too, its node lags. Only the leader confirms.
+            CompletableFuture<?> position = ++newKeys <= KEYS_FROM_A_STATUS
+                    ? calls.read(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), deadline)
+                    : calls.read(ClusterGrpc.getConfirmMethod(), ConfirmRequest.getDefaultInstance(), deadline);
+            Futures.whenDone(position, (newest, failure) -> {
+                if (newest != null) {
+                    keys.observe(newest);
+                    begin();
+                } else if (failure != null) {
+                    result.completeExceptionally(failure);
+                }
+            });
         }
     }
 }

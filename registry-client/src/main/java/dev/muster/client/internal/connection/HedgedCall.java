@@ -61,6 +61,7 @@ final class HedgedCall<R> {
     private int attempts;
     private boolean metOtherCluster;
     private boolean waitsForNode;
+    private boolean hasWinner;
 
     /** No node counts as slow before {@code dueNanos}, because the operation may wait there until then. */
     record Plan(String first, Consumer<String> onWinner, long dueNanos, long deadlineNanos) {}
@@ -174,6 +175,7 @@ final class HedgedCall<R> {
             return;
         }
         nodePool.router().served(traffic);
+        hasWinner = true;
         plan.onWinner().accept(address);
         if (!address.equals(firstAddress)) {
             nodePool.router().outrun(firstAddress, address);
@@ -236,7 +238,8 @@ final class HedgedCall<R> {
                     request,
                     callTimeout(),
                     !untilDue().isZero(),
-                    attempts < nodePool.addresses().size());
+                    attempts < nodePool.addresses().size(),
+                    () -> hasWinner);
             steps.add(call);
             Futures.whenDone(call, (value, failure) -> loop.execute(() -> Futures.forward(call, answer)));
             return answer;

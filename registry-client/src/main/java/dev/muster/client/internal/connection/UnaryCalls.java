@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -232,6 +233,7 @@ public final class UnaryCalls {
      *
      * @param waits whether the call may stay at the node for long
      * @param hasAlternative whether the hedged call has a node left to try; lack of memory is then {@code UNAVAILABLE}
+     * @param isOutrun whether another attempt has given the result
      */
     <Q, R> CompletableFuture<R> step(
             String address,
@@ -239,9 +241,11 @@ public final class UnaryCalls {
             Q request,
             Duration limit,
             boolean waits,
-            boolean hasAlternative) {
+            boolean hasAlternative,
+            BooleanSupplier isOutrun) {
         Call<Q, R> call = new Call<>(method, request, true, address, loop.nanoTime() + limit.toNanos());
         call.isStep = true;
+        call.isOutrun = isOutrun;
         call.waits = waits;
         call.hasAlternative = hasAlternative;
         return start(call);
@@ -276,6 +280,8 @@ public final class UnaryCalls {
         private boolean isStep;
         private boolean waits;
         private boolean hasAlternative;
+        private BooleanSupplier isOutrun = () -> false;
+        private final long startNanos = loop.nanoTime();
         private NodeChannels.@Nullable Lane lane;
         private int tooOldAnswers;
         private int unsupportedAnswers;
@@ -502,12 +508,13 @@ public final class UnaryCalls {
                 nodePool.answered(route());
                 router.leaderNamed(
                         route(), failure.error().getLeader(), failure.error().getTerm());
-                if (isNodeSpecific(failure)) {
+                if (isNodeSpecific(failure) && !isOutrun.getAsBoolean()) {
                     nodePool.failed(route(), failure);
                 } else if (failure.error().getRetryAfterMillis() > 0) {
                     router.ended(traffic);
                 }
-            } else {
+            } else if (!(isOutrun.getAsBoolean() && route().wasHeardAfter(startNanos))) {
+                // Otherwise the node lives, and has probably forwarded this attempt to a former leader.
                 unreachable.add(address);
                 guard.connectionFailed(address);
                 nodePool.failed(route(), failure);

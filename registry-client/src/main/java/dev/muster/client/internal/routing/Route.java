@@ -27,6 +27,10 @@ public final class Route {
         return address;
     }
 
+    public boolean wasHeardAfter(long nanos) {
+        return isHeard && heardNanos - nanos > 0;
+    }
+
     /** Returns whether an answer needs no handshake first. */
     boolean isEstablished(long now) {
         return isHeard && now - heardNanos < Times.IDLE_CONNECTION.toNanos();

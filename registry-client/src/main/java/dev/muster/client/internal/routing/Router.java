@@ -190,7 +190,8 @@ public final class Router {
     /** The answer has arrived. */
     public void served(Traffic traffic) {
         if (waiting.contains(traffic)) {
-            roundTripNanos = Math.max(now() - traffic.sinceNanos, roundTripNanos / 4);
+            // One slow answer, as in a failover, at most doubles the step.
+            roundTripNanos = Math.max(Math.min(now() - traffic.sinceNanos, step().toNanos()), roundTripNanos / 4);
             patience = Times.PATIENCE;
             stopWaiting(traffic);
         }
@@ -391,7 +392,7 @@ public final class Router {
     }
 
     private void probed(Search source, Search.Probe probe, Report report) {
-        probe.completed(report);
+        probe.completed(report, now());
         if (report.state() != Report.State.UNREACHABLE) {
             heard(probe.route);
         } else if (probe != source.suspect) {

@@ -25,12 +25,17 @@ final class Search {
         private Report report = new Report(State.UNREACHABLE);
         private long askedNanos;
         private boolean isPending;
+        /** The least time between two probes: twice the last round trip without a handshake. */
+        private long restNanos;
 
         Probe(Route route) {
             this.route = route;
         }
 
-        void completed(Report result) {
+        void completed(Report result, long now) {
+            restNanos = result.state() == State.UNREACHABLE || report.state() == State.UNREACHABLE
+                    ? 0
+                    : 2 * (now - askedNanos);
             isPending = false;
             report = result;
         }
@@ -54,7 +59,9 @@ final class Search {
         this.step = step;
         this.patience = patience;
         this.startNanos = route.isEstablished(now) ? now : now - Times.PATIENCE.toNanos();
-        this.witnessPauseNanos = Math.max(2 * step.toNanos(), (now - startNanos) / 3);
+        // Another address rarely fails at the same time, so its handshake gets more time.
+        this.witnessPauseNanos =
+                Math.max((nodes.isShared(route.address()) ? 2 : 6) * step.toNanos(), (now - startNanos) / 3);
         this.nextWitnessNanos = now + step.toNanos();
     }
 
@@ -79,7 +86,7 @@ final class Search {
             }
             due.addAll(witnesses);
         }
-        due.removeIf(probe -> probe.isPending);
+        due.removeIf(probe -> probe.isPending || (probe.restNanos > 0 && now - probe.askedNanos < probe.restNanos));
         for (Probe probe : due) {
             probe.isPending = true;
             probe.askedNanos = now;

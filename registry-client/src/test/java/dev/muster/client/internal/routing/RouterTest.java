@@ -161,8 +161,10 @@ final class RouterTest {
     void slowAnswersDelayTheNextSearch() {
         openSession();
         follow(B, 1, A, B, C);
-        waitFor(Duration.ofMillis(300));
-        router.served(session);
+        for (int i = 0; i < 3; i++) {
+            waitFor(Duration.ofMillis(300));
+            router.served(session);
+        }
         probed.clear();
         waitFor(Duration.ofMillis(400));
         assertThat(probed).isEmpty();
