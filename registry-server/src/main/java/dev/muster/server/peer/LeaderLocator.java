@@ -47,8 +47,7 @@ public final class LeaderLocator implements ReplicaListener {
 
     /** Whether this node has won the election but does not serve writes yet. */
     public boolean isBecomingLeader() {
-        Leadership now = now();
-        return !now.leads() && now.leader().equals(replica.node());
+        return !now().leads() && replica.isElected();
     }
 
     /**

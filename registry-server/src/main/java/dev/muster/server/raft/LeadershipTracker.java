@@ -155,6 +155,10 @@ final class LeadershipTracker {
 
     private void updateLeader() {
         if (info().isLeader()) {
+            if (!current.leads() && !current.leader().isEmpty()) {
+                // The election was so quick that this node still names its predecessor.
+                publish(Leadership.unknown(info().getCurrentTerm()));
+            }
             return;
         }
         long term = info().getCurrentTerm();

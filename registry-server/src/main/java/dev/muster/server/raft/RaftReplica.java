@@ -357,6 +357,11 @@ public final class RaftReplica implements Replica {
     }
 
     @Override
+    public boolean isElected() {
+        return division.getInfo().isLeader();
+    }
+
+    @Override
     public Optional<String> notReady() {
         Leadership now = leadership.current();
         if (!now.leads()) {

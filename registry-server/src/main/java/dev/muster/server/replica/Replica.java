@@ -36,6 +36,11 @@ public interface Replica extends AutoCloseable {
     /** The leader, as this node knows it. One volatile read. */
     Leadership leadership();
 
+    /** Whether this node has won an election. Followers learn of that, and forward calls, before this node serves writes. */
+    default boolean isElected() {
+        return leadership().leader().equals(node());
+    }
+
     /**
      * The reason why this node is not ready to serve; empty if it is ready. Ready are a leader that a majority
      * confirms, and a follower that has contact with the leader and has caught up with it.

@@ -164,7 +164,12 @@ final class ForwardedCall<ReqT, RespT> {
                 .build();
     }
 
-    boolean isUnary() {
+    /** Whether the session of the caller, or this node, repeats the call safely. */
+    boolean isRepeatable() {
+        return !isUnary() || caller instanceof RepeatableCall;
+    }
+
+    private boolean isUnary() {
         return caller.getMethodDescriptor().getType().clientSendsOneMessage();
     }
 

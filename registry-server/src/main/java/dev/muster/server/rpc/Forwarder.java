@@ -25,6 +25,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 
 /**
  * Forwards calls that only the leader can execute, so that clients can use any node. It forwards unary calls and complete
@@ -57,6 +58,11 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
             return next.startCall(call, headers);
         }
         boolean forwarded = Caller.current().forwarded();
+        if (leader.isKnown()
+                && !forwarded
+                && RepeatableCall.isSafeToRepeat(call.getMethodDescriptor(), Caller.current())) {
+            return routeRepeatable(call, headers, next);
+        }
         if (leader.isKnown() || (forwarded && !leader.isBecomingLeader())) {
             return route(call, headers, next);
         }
@@ -64,6 +70,17 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
         Runnable resume = Context.current().wrap(() -> resume(deferred, call, headers, next));
         var unused = leader.await().thenRun(() -> platform.executor().execute(resume));
         return deferred;
+    }
+
+    private <ReqT, RespT> ServerCall.Listener<ReqT> routeRepeatable(
+            ServerCall<ReqT, RespT> call, Metadata headers, ServerCallHandler<ReqT, RespT> next) {
+        long term = leader.now().term();
+        Executor inContext = Context.current().fixedContextExecutor(platform.executor());
+        RepeatableCall<ReqT, RespT> repeatable = new RepeatableCall<>(
+                call,
+                () -> leader.isKnown() && leader.now().term() > term,
+                (request, again) -> inContext.execute(() -> resume(request, again, headers, next)));
+        return repeatable.observe(route(repeatable, headers, next));
     }
 
     private static boolean isLeaderOnly(MethodDescriptor<?, ?> method) {
@@ -90,18 +107,18 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
      * Ends the calls that were forwarded to a former leader, or to one that this node does not hear any more. The other nodes
      * may still follow that leader, so callers do better to use one of them.
      *
-     * <p>Streams end as soon as the successor is known, because a session repeats its writes safely. A unary call would
-     * end with an unknown outcome, so it waits: after an orderly transfer, the former leader still answers it.
+     * <p>Sessions and each {@link RepeatableCall} leave as soon as the successor is known. Any other call would end with an
+     * unknown outcome, so it waits: after an orderly transfer, the former leader still answers it.
      */
     @Override
     public void onLeadership(Leadership leadership) {
-        platform.executor().execute(() -> calls.forEach(this::endStreamToFormerLeader));
+        platform.executor().execute(() -> calls.forEach(this::leaveFormerLeader));
         platform.schedule(FORMER_LEADER_TIMEOUT, () -> endCalls(leadership));
     }
 
-    private void endStreamToFormerLeader(ForwardedCall<?, ?> call) {
+    private void leaveFormerLeader(ForwardedCall<?, ?> call) {
         Leadership now = leader.now();
-        if (!call.isUnary() && !now.leaderAddress().isEmpty()) {
+        if (call.isRepeatable() && !now.leaderAddress().isEmpty()) {
             call.onNewLeader(now);
         }
     }

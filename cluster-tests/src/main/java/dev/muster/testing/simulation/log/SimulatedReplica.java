@@ -119,6 +119,11 @@ public final class SimulatedReplica implements Replica {
     }
 
     @Override
+    public boolean isElected() {
+        return raft.isLeader();
+    }
+
+    @Override
     public Optional<String> notReady() {
         LeaderRole role = serving();
         if (role != null) {
