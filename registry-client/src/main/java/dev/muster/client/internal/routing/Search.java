@@ -72,7 +72,7 @@ final class Search {
         // At a shared address, it may take several connections to find another node.
         boolean early = suspect.report.state() == State.NOT_READY && nodes.isShared(suspect.route.address());
         if (eager || isSilent(now) || now - subject.sinceNanos >= patienceNanos() / (early ? 2 : 1)) {
-            if (now - nextWitnessNanos >= 0
+            if (now - nextWitnessNanos >= holdBackNanos()
                     && openedWitnesses < MAX_WITNESSES
                     && witnesses.stream().noneMatch(this::isUseful)) {
                 nextWitness(now).ifPresent(route -> {
@@ -92,6 +92,24 @@ final class Search {
             probe.askedNanos = now;
         }
         return due;
+    }
+
+    /**
+     * The extra wait for a further connection to a shared address. Another node without a leader means an election, and
+     * several unanswered handshakes mean overload. In both cases the handshakes of a fleet would delay the recovery.
+     */
+    private long holdBackNanos() {
+        if (!nodes.isShared(suspect.route.address())) {
+            return 0;
+        }
+        long unanswered = witnesses.stream()
+                .filter(witness -> witness.report.state() == State.UNREACHABLE)
+                .count();
+        long otherNodes = witnesses.stream()
+                .map(witness -> witness.report.node())
+                .filter(node -> !node.isEmpty() && !node.equals(suspect.report.node()))
+                .count();
+        return (Math.max(0, unanswered - 1) + 2 * otherNodes) * Times.WITNESS_HOLD_BACK.toNanos();
     }
 
     Duration pause(long now) {

@@ -17,6 +17,9 @@ public final class Times {
     public static final Duration ELECTION = Duration.ofMillis(1_500);
     /** Also the longest pause between probes, and the time for which a search overrules failures. */
     public static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+    /** What each sign of overload adds to the pause between two connections of a search to a shared address. */
+    public static final Duration WITNESS_HOLD_BACK = Duration.ofMillis(500);
+
     /** How long a former leader, or a node that was not reached, is tried last. */
     public static final Duration AVOID = Duration.ofSeconds(5);
     /** After a change of the leader, healthy nodes may refuse requests for this time. */
