@@ -14,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -173,8 +174,14 @@ final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable {
 
     private void succeed(Leadership leader, SilentLeader.Watch watch, SilentLeader.Verdict verdict)
             throws InterruptedException {
-        pause(leader, (long) rankAmong(verdict.rivals()) * ELECTION_DELAY_MILLIS);
-        if (isCurrent(leader) && watch.isSilent()) {
+        int rank = rankAmong(verdict.rivals());
+        pause(leader, (long) rank * ELECTION_DELAY_MILLIS);
+        boolean wouldSplitVotes = rank > 0
+                && isCurrent(leader)
+                && watch.hasElectionBegun(verdict.rivals())
+                        .completeOnTimeout(false, ELECTION_DELAY_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
+        if (!wouldSplitVotes && isCurrent(leader) && watch.isSilent()) {
             startElection.accept(leader, verdict.reason().text);
         }
     }

@@ -140,6 +140,16 @@ final class SilentLeader {
             return steps > 0 && nanos.getAsLong() - begun <= contact.silenceNanos();
         }
 
+        /** Whether one of these followers has begun an election. Its disk may delay its request for votes. */
+        CompletableFuture<Boolean> hasElectionBegun(List<Peer> rivals) {
+            return rivals.stream()
+                    .map(rival -> peers.view(rival, timeouts.min())
+                            .thenApply(view -> view.isPresent() && view.get().getTerm() > leader.term()))
+                    .reduce(
+                            CompletableFuture.completedFuture(false),
+                            (one, other) -> one.thenCombine(other, Boolean::logicalOr));
+        }
+
         /** Takes one step. */
         Optional<Verdict> check() {
             // On a thin link, heartbeats and handshakes wait behind the packets of a long request.

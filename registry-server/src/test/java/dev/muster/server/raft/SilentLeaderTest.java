@@ -106,6 +106,15 @@ final class SilentLeaderTest {
     }
 
     @Test
+    void aRivalInALaterTermHasBegunItsElection() {
+        assertThat(watch.hasElectionBegun(network.others())).isCompletedWithValue(false);
+
+        network.views.put("n3", WITHOUT_LEADER.toBuilder().setTerm(4).build());
+
+        assertThat(watch.hasElectionBegun(network.others())).isCompletedWithValue(true);
+    }
+
+    @Test
     void twoOfFiveAreNoMajority() {
         network.others = List.of("n2", "n3", "n4", "n5");
         assertThat(verdictAfterEntry()).isEmpty();
