@@ -137,6 +137,10 @@ final class NodeFaults {
 
     /** Among the faults of nodes, because no lock of 5 s is promised to outlast two faults at once. */
     private void silenceConnection() {
+        if (world.applications.all().isEmpty()) {
+            // The runs of checkers and mirrors have clients of their own.
+            return;
+        }
         String application = world.anyOf(world.applications.all()).name();
         Fault.APPLICATION_CONNECTION_DEAD.note(world.scheduler, application);
         last(network.silenceConnection(application));
