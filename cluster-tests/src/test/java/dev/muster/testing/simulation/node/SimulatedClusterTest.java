@@ -18,11 +18,17 @@ import dev.muster.v1.LookupRequest;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.RegistryGrpc;
+import dev.muster.v1.WatchGrpc;
+import dev.muster.v1.WatchHello;
+import dev.muster.v1.WatchRequest;
+import dev.muster.v1.WatchResponse;
+import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -56,6 +62,38 @@ final class SimulatedClusterTest {
         assertThat(entries)
                 .extracting(AppliedEntry::revision)
                 .containsExactly(cluster.committedState().revision());
+    }
+
+    @Test
+    void aNodeThatHasNotReplayedItsLogIsNoOtherCluster() {
+        SimulatedCluster cluster = ready(SimulatedCluster.found(scheduler, network, MEMBERS, Limits.FEATURE_LEVEL));
+        SimulatedNode restarted = follower(cluster);
+        restarted.kill();
+        restarted.start();
+        restarted.replica().lag(LIMIT);
+        CompletableFuture<String> answer = new CompletableFuture<>();
+
+        WatchGrpc.newStub(network.connect(scheduler.newHost("app"), restarted.address()))
+                .open(new StreamObserver<>() {
+                    @Override
+                    public void onNext(WatchResponse response) {
+                        answer.complete(response.toString());
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        answer.complete(failure.toString());
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                })
+                .onNext(WatchRequest.newBuilder()
+                        .setHello(WatchHello.newBuilder().setClientName("app").setClusterId(cluster.clusterId()))
+                        .build());
+
+        assertThat(scheduler.runUntil(answer::isDone, LIMIT)).isTrue();
+        assertThat(answer.join()).contains("UNAVAILABLE: this node has no state yet");
     }
 
     @Test
