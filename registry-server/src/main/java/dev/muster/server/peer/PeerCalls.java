@@ -125,7 +125,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
 
     /** Requests the status of the node at host:port, which may be this node. */
     public CompletableFuture<StatusResponse> status(String address) {
-        return call(address, statusCall());
+        return call(address, this::requestStatus);
     }
 
     /**
@@ -133,7 +133,7 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
      * TLS handshake or an unknown name, is a failure.
      */
     public CompletableFuture<Optional<StatusResponse>> statusUnlessSilent(String address) {
-        return call(address, statusCall(), failure -> failure).handle((status, failure) -> {
+        return call(address, this::requestStatus, failure -> failure).handle((status, failure) -> {
             if (failure != null && !PortProbes.isSilence(Status.fromThrowable(failure))) {
                 throw new ReplicaException(Statuses.error(failure));
             }
@@ -141,8 +141,8 @@ public final class PeerCalls implements PeerDiscovery, EventPeers, AutoCloseable
         });
     }
 
-    private BiConsumer<Channel, StreamObserver<StatusResponse>> statusCall() {
-        return (channel, answer) -> ClusterGrpc.newStub(channel)
+    private void requestStatus(Channel channel, StreamObserver<StatusResponse> answer) {
+        ClusterGrpc.newStub(channel)
                 .withDeadline(connector.deadlineAfter(STATUS_TIMEOUT))
                 .status(StatusRequest.getDefaultInstance(), answer);
     }

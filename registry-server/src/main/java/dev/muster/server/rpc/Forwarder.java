@@ -63,7 +63,10 @@ final class Forwarder implements ServerInterceptor, ReplicaListener {
                 && RepeatableCall.isSafeToRepeat(call.getMethodDescriptor(), Caller.current())) {
             return routeRepeatable(call, headers, next);
         }
-        if (leader.isKnown() || (forwarded && !leader.isBecomingLeader())) {
+        // A forwarded session waits for the election. If refused, its client would try all nodes, which forward it here
+        // again.
+        boolean isUnary = call.getMethodDescriptor().getType().clientSendsOneMessage();
+        if (leader.isKnown() || (forwarded && isUnary && !leader.isBecomingLeader())) {
             return route(call, headers, next);
         }
         DeferredListener<ReqT> deferred = new DeferredListener<>();

@@ -572,7 +572,7 @@ public final class UnaryCalls {
             if (reason == Reason.REASON_TOO_OLD) {
                 return read && ++tooOldAnswers < nodePool.addresses().size();
             }
-            return read || write.isRepeatable() ? Retry.READ.follows(reason) : Retry.ANY_CALL.follows(reason);
+            return (read || write.isRepeatable()) ? Retry.READ.follows(reason) : Retry.ANY_CALL.follows(reason);
         }
 
         private boolean isNodeSpecific(CallFailure failure) {

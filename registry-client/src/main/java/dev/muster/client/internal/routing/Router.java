@@ -383,7 +383,9 @@ public final class Router {
     private long untilSearch(Traffic traffic) {
         long now = now();
         Duration usual = traffic.route != null && traffic.route.isEstablished(now) ? step() : Times.PATIENCE;
-        Duration allowed = traffic == session && storm.expectsSlowAnswers(now) ? Times.STORM_PATIENCE : usual;
+        boolean atFormerLeader = traffic.route != null && nodes.wasJustDeposed(traffic.route.address());
+        Duration allowed =
+                traffic == session && !atFormerLeader && storm.expectsSlowAnswers(now) ? Times.STORM_PATIENCE : usual;
         return Math.max(traffic.urgentNanos - now, traffic.sinceNanos + allowed.toNanos() - now);
     }
 

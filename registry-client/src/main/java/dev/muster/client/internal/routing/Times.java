@@ -50,9 +50,9 @@ public final class Times {
     /** A working stream follows a home that has not changed for this time. */
     public static final Duration SETTLING = Duration.ofSeconds(5);
     /** A client returns to its first home after a random time, so that a fleet spreads again. */
-    public static final Duration MIN_RETURN = Duration.ofSeconds(60);
+    public static final Duration MIN_RETURN = Duration.ofMinutes(1);
 
-    public static final Duration MAX_RETURN = Duration.ofSeconds(600);
+    public static final Duration MAX_RETURN = Duration.ofMinutes(10);
     /** The window in which requests make a session busy, and how long it then stays busy. */
     public static final Duration BUSY_WINDOW = Duration.ofSeconds(2);
 

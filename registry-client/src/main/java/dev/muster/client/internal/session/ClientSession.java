@@ -349,7 +349,7 @@ public final class ClientSession {
         if (frame.hasKeepAlive() && from.isOpen()) {
             members = frame.getMembersCount() > 0 ? frame.getMembersList() : members;
             onMembers.accept(members);
-            keepAliveAcknowledged(from, frame.getKeepAlive().getUnknownCount());
+            keepAliveAcknowledged(frame.getKeepAlive().getUnknownCount());
         }
         if (frame.hasEnd()) {
             from.fail(new CallFailure(frame.getEnd(), true, true));
@@ -506,7 +506,7 @@ public final class ClientSession {
         reportWait();
     }
 
-    private void keepAliveAcknowledged(NodeStream<ClientFrame, EncodedServerFrame> from, int unknownLeases) {
+    private void keepAliveAcknowledged(int unknownLeases) {
         if (unknownLeases > 0) {
             endStream(ErrorMapper.error(Reason.REASON_SESSION_UNKNOWN, "the lease of session " + id + " ended"));
             return;
