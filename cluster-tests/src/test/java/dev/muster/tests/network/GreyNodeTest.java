@@ -57,7 +57,10 @@ final class GreyNodeTest {
                                         .filter(status -> status.role() == NodeRole.LEADER)
                                         .isPresent()));
         assertThat(leader.isUp()).isTrue();
-        assertThat(leader.status().grey()).startsWith("this node has not answered at 127.0.0.2:");
+        // The followers notice the fault before the node itself does.
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(leader.status().grey()).startsWith("this node has not answered at 127.0.0.2:"));
         assertThat(cluster.network().clientPort(leader).droppedBytes(Direction.REPLIES))
                 .isPositive();
         writers.awaitMore(50);

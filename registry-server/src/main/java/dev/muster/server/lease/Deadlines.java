@@ -118,8 +118,9 @@ final class Deadlines {
         queue.clear();
     }
 
-    void renewAll(long now) {
-        entries.values().forEach(entry -> entry.renew(now));
+    /** Gives each lease this time back, but no more than a renewal would. */
+    void refund(long nanos, long now) {
+        entries.values().forEach(entry -> entry.renew(Math.min(now, entry.deadline - entry.ttlNanos + nanos)));
     }
 
     /** Extends the deadline of every lease by this time. */

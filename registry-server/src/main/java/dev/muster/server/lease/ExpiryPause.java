@@ -12,17 +12,21 @@ final class ExpiryPause {
     /** Expiries go on this long after the begin of a fault. The next pause needs the same time without the fault. */
     static final Duration LONGEST = Duration.ofMinutes(1);
 
+    /** A fault is noticed within this time. */
+    private static final Duration DETECTION = Duration.ofSeconds(5);
+
     private final BooleanSupplier isUnreachable;
     private boolean hasFault;
     private boolean isPaused;
     private long begun;
+    private long pausedSince;
     private long lastSeen;
 
     ExpiryPause(BooleanSupplier isUnreachable) {
         this.isUnreachable = isUnreachable;
     }
 
-    /** Called at each tick. At the end of a pause each lease gets its full time, as with a new leader. */
+    /** Called at each tick. At the end of a pause each lease gets the lost time back. */
     boolean delaysExpiries(Deadlines deadlines, long now) {
         boolean isFaulty = isUnreachable.getAsBoolean();
         if (isFaulty) {
@@ -34,8 +38,10 @@ final class ExpiryPause {
         }
         boolean wasPaused = isPaused;
         isPaused = isFaulty && now - begun < LONGEST.toNanos();
-        if (wasPaused && !isPaused) {
-            deadlines.renewAll(now);
+        if (!wasPaused) {
+            pausedSince = now;
+        } else if (!isPaused) {
+            deadlines.refund(now - pausedSince + DETECTION.toNanos(), now);
         }
         return isPaused;
     }

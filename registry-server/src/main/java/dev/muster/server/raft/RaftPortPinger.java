@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -33,14 +34,7 @@ public final class RaftPortPinger implements AutoCloseable {
 
     private final PeerConnector connector;
     private final ExecutorService executor = new ThreadPoolExecutor(
-            0,
-            MAX_PINGS,
-            2,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            BackgroundTasks.daemonThreads("muster-ping"),
-            // Discards the ping if too many are running or this object is closed. Its future never completes.
-            new ThreadPoolExecutor.DiscardPolicy());
+            0, MAX_PINGS, 2, TimeUnit.SECONDS, new SynchronousQueue<>(), BackgroundTasks.daemonThreads("muster-ping"));
 
     /** Creates a pinger that uses, and keeps, the idle connections of {@code connector}. */
     public RaftPortPinger(PeerConnector connector) {
@@ -67,15 +61,20 @@ public final class RaftPortPinger implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> run(CheckedSupplier<T, IOException> ping) {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return ping.get();
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e.getMessage(), e);
-                    }
-                },
-                executor);
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return ping.get();
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e.getMessage(), e);
+                        }
+                    },
+                    executor);
+        } catch (RejectedExecutionException fullOrClosed) {
+            return CompletableFuture.failedFuture(
+                    new IOException("too many pings wait for their answers", fullOrClosed));
+        }
     }
 
     private Optional<byte[]> exchange(InetSocketAddress address, PingTopic topic, byte[] content, int timeoutMillis)

@@ -4,6 +4,7 @@ package dev.muster.server.rpc;
 import io.grpc.ServerCall;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeferredListener<ReqT> extends ServerCall.Listener<ReqT> {
     private final Queue<ReqT> early = new ArrayDeque<>();
+    private final CompletableFuture<ServerCall.Listener<ReqT>> resumed = new CompletableFuture<>();
     private ServerCall.@Nullable Listener<ReqT> delegate;
     private boolean halfClosed;
     private boolean cancelled;
@@ -24,12 +26,16 @@ final class DeferredListener<ReqT> extends ServerCall.Listener<ReqT> {
         }
         ServerCall.Listener<ReqT> listener = handler.get();
         delegate = listener;
-        listener.onReady();
-        for (ReqT message = early.poll(); message != null; message = early.poll()) {
-            listener.onMessage(message);
-        }
-        if (halfClosed) {
-            listener.onHalfClose();
+        try {
+            listener.onReady();
+            for (ReqT message = early.poll(); message != null; message = early.poll()) {
+                listener.onMessage(message);
+            }
+            if (halfClosed) {
+                listener.onHalfClose();
+            }
+        } finally {
+            resumed.complete(listener);
         }
     }
 
@@ -60,11 +66,10 @@ final class DeferredListener<ReqT> extends ServerCall.Listener<ReqT> {
         }
     }
 
+    /** Takes no lock: within the process, the thread that closes the call comes here, with a lock that the handler needs. */
     @Override
-    public synchronized void onComplete() {
-        if (delegate != null) {
-            delegate.onComplete();
-        }
+    public void onComplete() {
+        var unused = resumed.thenAccept(ServerCall.Listener::onComplete);
     }
 
     @Override

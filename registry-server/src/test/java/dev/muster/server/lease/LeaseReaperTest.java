@@ -74,6 +74,20 @@ final class LeaseReaperTest {
     }
 
     @Test
+    void rareShortFaultsKeepNoLongLeaseAlive() {
+        long lease = Replicas.granted(replica, 90_000);
+
+        for (int fault = 0; fault < 2; fault++) {
+            isUnreachable = true;
+            loop.advance(Duration.ofSeconds(1));
+            isUnreachable = false;
+            loop.advance(Duration.ofSeconds(70));
+        }
+
+        assertThat(exists(lease)).isFalse();
+    }
+
+    @Test
     void aFlappingClientPortDelaysExpiriesForABoundedTime() {
         long lease = Replicas.granted(replica, TTL);
 
