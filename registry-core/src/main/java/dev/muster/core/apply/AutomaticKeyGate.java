@@ -32,19 +32,23 @@ final class AutomaticKeyGate {
     /** Returns the stored result of the write, or runs the operation and stores its result. */
     static CommandResult decideOnce(Draft draft, AutomaticKey key, Supplier<CommandResult> operation) {
         Command command = draft.command();
-        long hash = Fingerprint.mix(
-                Fingerprint.of(command.getStamp().getIdentity()),
-                Fingerprint.of(command.getRequestKey()),
-                command.getDigest());
+        long caller = Fingerprint.of(command.getStamp().getIdentity());
+        long hash = Fingerprint.mix(key.epochId(), Fingerprint.of(command.getRequestKey()), command.getDigest());
         AutomaticResult.Id id = new AutomaticResult.Id(key.revision(), hash);
         AutomaticResult known = draft.automaticResults.get(id);
         if (known != null) {
+            if (known.caller() != caller) {
+                throw Rejection.of(
+                        Reason.REASON_NOT_RETAINED,
+                        "an earlier attempt with this idempotency key had other credentials, and only that caller gets its"
+                                + " result; this attempt was not executed");
+            }
             return CommandResult.encoded(known.result().toByteArray());
         }
         requireNew(draft.base(), key);
         CommandResult result = operation.get();
         draft.automaticResults = draft.automaticResults
-                .with(new AutomaticResult(id, result.encoded()))
+                .with(new AutomaticResult(id, caller, result.encoded()))
                 .limitedTo(Limits.MAX_AUTOMATIC_RESULTS, draft.quota.automaticResultBytes());
         if (draft.automaticResults.completeFrom() > draft.base().revision()) {
             // Writes that change nothing have used up the current revision, and new keys need a higher one.

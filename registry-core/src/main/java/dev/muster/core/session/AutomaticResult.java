@@ -9,16 +9,17 @@ import dev.muster.core.hash.Fingerprint;
  * The response or rejection of a write with an automatic key. Immutable.
  *
  * @param id identifies the write
+ * @param caller the fingerprint of the identity, which can change between attempts
  * @param result an encoded {@link dev.muster.v1.Result}
  */
-public record AutomaticResult(Id id, ByteString result) {
-    private static final int OBJECT_BYTES = 56;
+public record AutomaticResult(Id id, long caller, ByteString result) {
+    private static final int OBJECT_BYTES = 64;
 
     /**
      * What all attempts of a write have in common. Only writes with the same revision can collide.
      *
      * @param revision the revision in the key
-     * @param hash the fingerprint of caller, key and operation
+     * @param hash the fingerprint of key and operation
      */
     public record Id(long revision, long hash) implements Comparable<Id> {
         @Override
@@ -32,6 +33,6 @@ public record AutomaticResult(Id id, ByteString result) {
     }
 
     long fingerprint() {
-        return Fingerprint.mix(id.revision(), id.hash(), Fingerprint.of(result.toByteArray()));
+        return Fingerprint.mix(id.revision(), id.hash() ^ caller, Fingerprint.of(result.toByteArray()));
     }
 }

@@ -282,7 +282,7 @@ final class StateReader implements FrameReader.Sink {
 
     private void add(AutomaticResultRecord record) {
         AutomaticResult.Id id = new AutomaticResult.Id(record.getRevision(), record.getHash());
-        automaticResults = automaticResults.with(new AutomaticResult(id, record.getResult()));
+        automaticResults = automaticResults.with(new AutomaticResult(id, record.getCaller(), record.getResult()));
     }
 
     private void add(KeyedResultRecord record) {

@@ -221,6 +221,7 @@ final class StateWriter {
         return AutomaticResultRecord.newBuilder()
                 .setRevision(result.id().revision())
                 .setHash(result.id().hash())
+                .setCaller(result.caller())
                 .setResult(result.result())
                 .build();
     }
