@@ -61,7 +61,7 @@ public final class MemberChanges {
         Optional<Peer> old = find(members, replaced);
         if (find(members, node).isPresent()) {
             return old.isEmpty()
-                    ? CompletableFuture.completedFuture(Step.MEMBER)
+                    ? confirm(members).handle((committed, failure) -> failure == null ? Step.MEMBER : Step.CATCHING_UP)
                     : refuse(node + " is a member already and cannot replace " + replaced + "; to remove " + replaced
                             + ", use 'muster members remove'");
         }
@@ -132,7 +132,7 @@ public final class MemberChanges {
         List<Peer> members = replica.members();
         Optional<Peer> leaving = find(members, node);
         if (leaving.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
+            return confirm(members);
         }
         if (members.size() == 1) {
             return refuse(node + " is the only member");
@@ -148,6 +148,11 @@ public final class MemberChanges {
                                     node, replica.leadership().leaderAddress())))
                     : replica.changeMembers(members, target).thenRun(() -> report(node + " was removed"));
         });
+    }
+
+    /** Fails unless these members are committed. A node lists the members of a change that a new leader can still undo. */
+    private CompletableFuture<Void> confirm(List<Peer> members) {
+        return replica.changeMembers(members, members);
     }
 
     /** The members that answer now; fails if these and the new node would not be a majority of the new members. */

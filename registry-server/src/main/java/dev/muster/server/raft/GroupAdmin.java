@@ -90,7 +90,9 @@ final class GroupAdmin {
                         .setServersInCurrentConf(raftPeers(expected))
                         .setServersInNewConf(raftPeers(target))
                         .build());
-        LOG.info("changing the members from {} to {}", expected, target);
+        if (!target.equals(expected)) {
+            LOG.info("changing the members from {} to {}", expected, target);
+        }
         return sendAsync(() -> server.setConfigurationAsync(request)).handle((reply, failure) -> {
             if (failure != null) {
                 throw ReplicaException.of(

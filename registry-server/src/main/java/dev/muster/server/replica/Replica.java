@@ -111,7 +111,8 @@ public interface Replica extends AutoCloseable {
 
     /**
      * Replaces the members of the cluster. Only the leader can do this. New members catch up before they vote.
-     * Completes when the change is committed. Fails without any change if {@code expected} are no longer the members.
+     * Completes when the change is committed. Fails without any change if {@code expected} are no longer the members,
+     * or an earlier change is not committed.
      */
     CompletableFuture<Void> changeMembers(List<Peer> expected, List<Peer> target);
 

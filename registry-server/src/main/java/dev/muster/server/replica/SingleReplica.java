@@ -174,7 +174,9 @@ public final class SingleReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> changeMembers(List<Peer> expected, List<Peer> target) {
-        return CompletableFuture.failedFuture(unsupported("accepts no other members"));
+        return target.equals(members())
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(unsupported("accepts no other members"));
     }
 
     @Override

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.server.Hang;
+import dev.muster.server.membership.MemberChanges;
 import dev.muster.server.replica.Peer;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.replica.StateHashAt;
@@ -60,6 +61,29 @@ final class RaftReplicaTest {
 
             await().until(() -> !group.fatals.isEmpty());
             assertThat(group.fatals.get(0)).startsWith("REPLACED the cluster has removed node " + leader.node());
+        }
+    }
+
+    @Test
+    void repeatedRemovalOfAMemberFailsUntilTheChangeIsCommitted() throws Exception {
+        RaftOptions patient = RaftGroupFixture.options(Duration.ofMinutes(50), Duration.ofMinutes(51));
+        try (RaftGroupFixture group = new RaftGroupFixture(root, 3, patient)) {
+            int first = group.awaitLeader();
+            RaftReplica leader = group.replica(first);
+            MemberChanges changes = new MemberChanges(leader, System::nanoTime);
+            get(changes.remove("unknown"));
+            String leaving = group.replica((first + 1) % 3).node();
+            group.disconnect((first + 2) % 3);
+            var members = leader.members();
+            var change = leader.changeMembers(
+                    members,
+                    members.stream()
+                            .filter(peer -> !peer.node().equals(leaving))
+                            .toList());
+            await().until(() -> leader.members().size() == 2);
+
+            assertThat(failureOf(changes.remove(leaving)).error().getReason()).isEqualTo(Reason.REASON_UNAVAILABLE);
+            assertThat(change).isNotDone();
         }
     }
 
