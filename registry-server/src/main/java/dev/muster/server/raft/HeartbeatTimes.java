@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
  * @param busy the interval within {@code busyFor} after an entry
  */
 record HeartbeatTimes(long idle, long busy, long busyFor) {
+    /** Below this level, the leader may have a release that knows only the idle interval. */
+    static final int FEATURE_LEVEL = 6;
+
     private static final long SHORTEST = TimeUnit.MILLISECONDS.toNanos(50);
 
     static HeartbeatTimes of(Duration electionTimeout) {

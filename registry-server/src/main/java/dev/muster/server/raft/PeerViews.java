@@ -11,11 +11,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
 /** Exchanges with the other members what each of them observes of its leader and its links. Thread-safe. */
-record PeerViews(RaftServer.Division division, PeerServer port, MemberPings pings, MemberReplies members)
+record PeerViews(
+        RaftServer.Division division,
+        PeerServer port,
+        MemberPings pings,
+        MemberReplies members,
+        IntSupplier featureLevel)
         implements SilentLeader.Peers {
 
     /** Answers the pings of the others from now on, and passes their complaints to the listener. */
@@ -42,6 +48,11 @@ record PeerViews(RaftServer.Division division, PeerServer port, MemberPings ping
     @Override
     public List<Peer> others() {
         return members.others();
+    }
+
+    @Override
+    public boolean sendFrequentHeartbeats() {
+        return featureLevel.getAsInt() >= HeartbeatTimes.FEATURE_LEVEL;
     }
 
     @Override

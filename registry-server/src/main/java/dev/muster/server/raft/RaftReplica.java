@@ -204,7 +204,7 @@ public final class RaftReplica implements Replica {
                 division, quorumContact, admin::stepDown, tasks, failoverTimings, electionTimeouts, fatal);
         this.members = new MemberReplies(config.self().node(), leadership, quorumContact, admin, electionTimeouts);
         this.pings = new MemberPings(connector, members::others);
-        PeerViews views = new PeerViews(division, port(), pings, members);
+        PeerViews views = new PeerViews(division, port(), pings, members, () -> state().featureLevel());
         SilentLeader silence = new SilentLeader(
                 HeartbeatTimes.of(options.electionTimeoutMin()),
                 electionTimeouts,

@@ -52,6 +52,9 @@ final class SilentLeader {
         /** All members except this node. */
         List<Peer> others();
 
+        /** Whether each member sends frequent heartbeats when it leads. */
+        boolean sendFrequentHeartbeats();
+
         /** The received bytes of incomplete requests. */
         long partialBytes();
 
@@ -222,7 +225,10 @@ final class SilentLeader {
         }
 
         private long untilOverdue() {
-            return heartbeats.expected(contact.sinceEntriesNanos()) + roundTrip + 2 * step() - contact.silenceNanos();
+            long interval = peers.sendFrequentHeartbeats()
+                    ? heartbeats.expected(contact.sinceEntriesNanos())
+                    : heartbeats.idle();
+            return interval + roundTrip + 2 * step() - contact.silenceNanos();
         }
 
         private long step() {

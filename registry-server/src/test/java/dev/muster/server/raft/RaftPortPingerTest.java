@@ -28,6 +28,13 @@ final class RaftPortPingerTest {
     @TempDir
     private Path folder;
 
+    @Test
+    void pingWithoutAThreadFailsItsFutureAndNotItsCaller() {
+        RaftPortPinger ports = new RaftPortPinger(new PeerConnector(PeerSecurity.PLAINTEXT));
+        ports.close();
+        assertThat(ports.ping("127.0.0.1:1")).isCompletedExceptionally();
+    }
+
     /** Release 0.1.0 answers pings, too, although it does not send any. */
     @Test
     void nodeAnswersAPingAndAClosedPortRefusesIt() throws IOException {

@@ -55,6 +55,12 @@ final class SilentLeaderTest {
     }
 
     @Test
+    void aLeaderThatMayHaveAnEarlierReleaseGetsTheIdleInterval() {
+        network.isUpgraded = false;
+        assertThat(verdictAfterEntry()).isEqualTo("HOST_LOST after 400 ms");
+    }
+
+    @Test
     void aDistantHostGetsMoreTime() {
         watch = silence.watch(LEADER, network, Duration.ofMillis(40));
 
@@ -174,6 +180,7 @@ final class SilentLeaderTest {
         int completingHandshake = Integer.MAX_VALUE;
         int handshakes;
         boolean trickles;
+        boolean isUpgraded = true;
 
         @Override
         public void start() {
@@ -193,6 +200,11 @@ final class SilentLeaderTest {
         @Override
         public List<Peer> others() {
             return others.stream().map(node -> new Peer(node, "", "", "")).toList();
+        }
+
+        @Override
+        public boolean sendFrequentHeartbeats() {
+            return isUpgraded;
         }
 
         @Override
