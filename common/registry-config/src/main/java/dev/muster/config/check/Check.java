@@ -76,7 +76,7 @@ public record Check(
             "verify", "true",
             "every", "10s",
             "timeout", "2s",
-            "failures", "2 of 3",
+            "failures", FailureThreshold.DEFAULT.toString(),
             "passes", "2",
             "group", Checkers.DEFAULT_GROUP);
 
@@ -136,6 +136,11 @@ public record Check(
         return this;
     }
 
+    /** Returns the rule by which this check fails. */
+    public FailureThreshold threshold() {
+        return new FailureThreshold(failures, window);
+    }
+
     /** Whether probes use TLS if the endpoint has this protocol. */
     public boolean usesTls(String protocol) {
         return kind != Kind.TCP && (protocol.equals("https") || protocol.equals("grpcs"));
@@ -151,7 +156,7 @@ public record Check(
         fields.put("verify", String.valueOf(verify));
         fields.put("every", Values.text(every));
         fields.put("timeout", Values.text(timeout));
-        fields.put("failures", failures + " of " + window);
+        fields.put("failures", threshold().toString());
         fields.put("passes", String.valueOf(passes));
         fields.put("group", group);
         removeAfter.ifPresent(time -> fields.put("remove-after", Values.text(time)));

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,11 +20,7 @@ final class CheckReader {
     private static final Pattern SERVER_NAME =
             Pattern.compile("(?:(?=.{1,253}$)(?:[\\w-]{1,63}\\.)*(?![0-9]+\\.?$)[\\w-]{1,63}\\.?)?");
 
-    private static final Pattern THRESHOLD = Pattern.compile("([0-9]{1,2})(?: +of +([0-9]{1,2}))?");
-
     private final Map<String, String> fields;
-
-    private record Threshold(int failures, int window) {}
 
     CheckReader(Map<String, String> fields) {
         this.fields = fields;
@@ -45,7 +40,7 @@ final class CheckReader {
         allowOnly("service", kind == Kind.GRPC, "grpc");
         allowOnly("server-name", kind != Kind.TCP, "http or grpc");
         allowOnly("verify", kind != Kind.TCP, "http or grpc");
-        Threshold threshold = get("failures", CheckReader::threshold);
+        FailureThreshold threshold = get("failures", FailureThreshold::parse);
         return new Check(
                 kind,
                 text(kind.key(), ENDPOINT, "the name of an endpoint of the instance, not an address"),
@@ -79,19 +74,6 @@ final class CheckReader {
         if (fields.containsKey(key) && !isAllowed) {
             throw invalid(key, "only together with " + kinds);
         }
-    }
-
-    private static Threshold threshold(String text) {
-        Matcher numbers = THRESHOLD.matcher(text);
-        if (numbers.matches()) {
-            int failures = Integer.parseInt(numbers.group(1));
-            int window = numbers.group(2) == null ? failures : Integer.parseInt(numbers.group(2));
-            if (failures >= 1 && failures <= window && window <= Check.MAX_PROBES) {
-                return new Threshold(failures, window);
-            }
-        }
-        throw new IllegalArgumentException(
-                "'2 of 3', or '3' for three in a row, with numbers from 1 to " + Check.MAX_PROBES);
     }
 
     private String text(String key, Pattern pattern, String expected) {

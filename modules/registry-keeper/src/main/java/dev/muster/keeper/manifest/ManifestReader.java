@@ -4,6 +4,7 @@ package dev.muster.keeper.manifest;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.Values;
 import dev.muster.config.Yaml;
+import dev.muster.config.check.FailureThreshold;
 import dev.muster.config.document.Problems;
 import dev.muster.config.document.Section;
 import dev.muster.keeper.manifest.Manifest.Address;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -35,11 +35,9 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 final class ManifestReader {
     private static final Duration MIN_DURATION = Duration.ofMillis(50);
     private static final int MAX_ENDPOINTS = 16;
-    private static final int MAX_ANSWERS = 20;
     private static final int MAX_WEIGHT = 65_535;
     private static final int DEFAULT_WEIGHT = 100;
     private static final Pattern GRPC_SERVICE = Pattern.compile("[A-Za-z0-9_.-]{0,100}");
-    private static final Pattern K_OF_N = Pattern.compile("([0-9]{1,2}) of ([0-9]{1,2})");
 
     private static final List<String> PROCESS_KEYS = List.of(
             "environment",
@@ -302,7 +300,7 @@ final class ManifestReader {
             List<Target> targets = Stream.of(tcp(section), http(section), grpc(section), exec(section))
                     .flatMap(Optional::stream)
                     .toList();
-            int[] threshold = section.get("failures", new int[] {2, 3}, ManifestReader::failureThreshold);
+            FailureThreshold threshold = section.get("failures", FailureThreshold.DEFAULT, FailureThreshold::parse);
             Duration every = section.get("every", Duration.ofMillis(500), Values.duration(MIN_DURATION, NameRules.DAY));
             Duration timeout =
                     section.get("timeout", Duration.ofSeconds(1), Values.duration(MIN_DURATION, NameRules.DAY));
@@ -311,7 +309,7 @@ final class ManifestReader {
                 top.addProblem(key, targets.size() + " targets (expected: one of tcp, http, grpc, exec)");
                 return Optional.empty();
             }
-            return Optional.of(new Probe(targets.get(0), every, timeout, threshold[0], threshold[1]));
+            return Optional.of(new Probe(targets.get(0), every, timeout, threshold.failures(), threshold.window()));
         });
     }
 
@@ -369,18 +367,6 @@ final class ManifestReader {
         } catch (IllegalArgumentException e) {
             return false;
         }
-    }
-
-    private static int[] failureThreshold(String text) {
-        Matcher matcher = K_OF_N.matcher(text);
-        if (matcher.matches()) {
-            int k = Integer.parseInt(matcher.group(1));
-            int n = Integer.parseInt(matcher.group(2));
-            if (k >= 1 && k <= n && n <= MAX_ANSWERS) {
-                return new int[] {k, n};
-            }
-        }
-        throw new IllegalArgumentException("N of M, with M up to " + MAX_ANSWERS + ", for example 2 of 3");
     }
 
     // ---- policies -------------------------------------------------------------------------------------------------

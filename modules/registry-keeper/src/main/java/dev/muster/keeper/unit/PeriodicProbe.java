@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.config.check.FailureThreshold;
+import dev.muster.config.check.ProbeHistory;
 import dev.muster.keeper.manifest.Manifest.Probe;
-import dev.muster.keeper.probe.FailureThreshold;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,8 @@ final class PeriodicProbe {
 
     private final Probe probe;
     private final Executor loop;
-    private FailureThreshold threshold;
+    private final FailureThreshold threshold;
+    private ProbeHistory history = ProbeHistory.EMPTY;
     private @Nullable Instant startedAt;
     private Instant next = Instant.EPOCH;
     private boolean starting;
@@ -43,7 +45,7 @@ final class PeriodicProbe {
      *     consequences
      */
     void reset(boolean waitForReady) {
-        threshold = new FailureThreshold(probe.failures(), probe.of());
+        history = ProbeHistory.EMPTY;
         startedAt = null;
         next = Instant.EPOCH;
         starting = waitForReady;
@@ -70,7 +72,8 @@ final class PeriodicProbe {
                             if (requestRound == round) {
                                 pending = false;
                                 starting &= !success;
-                                onResult.accept(new Result(success, threshold.isReachedWith(success)));
+                                history = history.with(!success);
+                                onResult.accept(new Result(success, threshold.isReachedBy(history)));
                             }
                         },
                         loop)
