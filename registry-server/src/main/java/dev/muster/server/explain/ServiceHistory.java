@@ -46,7 +46,7 @@ final class ServiceHistory {
 
     /** The events of each instance by incarnation, the newest incarnation and event first. */
     private final Map<String, List<List<Event>>> incarnations = new TreeMap<>();
-    /** The newest event that a client appended about each instance. */
+    /** The newest event that a client appended about each instance, of those that outdate a report. */
     private final Map<String, Event> reports = new TreeMap<>();
 
     private final Map<Long, Event> holds;
@@ -65,7 +65,9 @@ final class ServiceHistory {
             String id = event.getKey().getId();
             if (event.getType() == EventType.EVENT_TYPE_CLIENT
                     || event.getType() == EventType.EVENT_TYPE_CLIENT_INTERRUPTED) {
-                reports.putIfAbsent(id, event);
+                if (KeeperReport.isOutdatedBy(event)) {
+                    reports.putIfAbsent(id, event);
+                }
             } else {
                 byId.computeIfAbsent(id, any -> new ArrayList<>()).add(event);
             }

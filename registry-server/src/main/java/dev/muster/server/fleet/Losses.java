@@ -79,7 +79,7 @@ final class Losses {
         return new Loss(name, time, event.getLease(), reason, texts.intern(event.getCause()), profile, null, false);
     }
 
-    /** As in explanations, only the newest event of a client counts. It does not take back an expiry. */
+    /** As in explanations, a later event of a client can take back a report, but not an expiry. */
     private void reported(InstanceName name, Event event, long time, Supplier<Profile> last, boolean isPlanned) {
         KeeperReport report = KeeperReport.of(event);
         Loss known = byName.get(name);
@@ -88,7 +88,7 @@ final class Losses {
             Profile profile = known == null ? last.get() : known.profile();
             put(new Loss(name, time, lease, report.reason(), KeeperReport.cause(event), profile, null, false)
                     .excusedIf(isPlanned));
-        } else if (lease == 0) {
+        } else if (lease == 0 && KeeperReport.isOutdatedBy(event)) {
             remove(name);
         }
     }

@@ -1,34 +1,83 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.history;
 
+import dev.muster.reserved.IncidentType;
 import dev.muster.v1.Event;
 import dev.muster.v1.EventType;
 import dev.muster.v1.ExplanationReason;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What an event says that a keeper appends about an instance whose process has ended. Immutable. */
 public record KeeperReport(ExplanationReason reason, String text) {
-    private static final Map<String, KeeperReport> BY_KIND = Map.of(
-            "start_microservices_stopped_outside_muster_before",
-            new KeeperReport(
-                    ExplanationReason.EXPLANATION_REASON_RESTARTING, "its process ended, and its keeper restarts it"),
-            "crash_loop_backoff",
-            new KeeperReport(
-                    ExplanationReason.EXPLANATION_REASON_CRASH_LOOP,
-                    "its process ended again, and its keeper waits before it restarts it"),
-            "gave_up",
-            new KeeperReport(
-                    ExplanationReason.EXPLANATION_REASON_GAVE_UP,
-                    "its process ended too often, and its keeper rarely restarts it"));
+    private static final Map<String, Effect> BY_KIND = Stream.of(IncidentType.values())
+            .collect(Collectors.toUnmodifiableMap(IncidentType::eventKind, KeeperReport::effectOf));
 
     /** By this mark a keeper recognises the events that it has appended. */
     private static final Pattern MARK = Pattern.compile(" \\[\\S+Z \\S+ \\S+#\\d+]$");
 
+    /** What an event of a client says about the process of its instance. */
+    private enum Effect {
+        RESTARTING,
+        CRASH_LOOP,
+        GAVE_UP,
+        /** An earlier report is outdated. */
+        ENDS_REPORT,
+        /** An earlier report still holds. */
+        KEEPS_REPORT
+    }
+
     /** Returns null if the event is no such report. */
     public static @Nullable KeeperReport of(Event event) {
-        return event.getType() == EventType.EVENT_TYPE_CLIENT ? BY_KIND.get(event.getKind()) : null;
+        return switch (effectOf(event)) {
+            case RESTARTING ->
+                new KeeperReport(
+                        ExplanationReason.EXPLANATION_REASON_RESTARTING,
+                        "its process ended, and its keeper restarts it");
+            case CRASH_LOOP ->
+                new KeeperReport(
+                        ExplanationReason.EXPLANATION_REASON_CRASH_LOOP,
+                        "its process ended again, and its keeper waits before it restarts it");
+            case GAVE_UP ->
+                new KeeperReport(
+                        ExplanationReason.EXPLANATION_REASON_GAVE_UP,
+                        "its process ended too often, and its keeper rarely restarts it");
+            case ENDS_REPORT, KEEPS_REPORT -> null;
+        };
+    }
+
+    /** Whether this event of a client makes the earlier reports about its instance outdated. */
+    public static boolean isOutdatedBy(Event event) {
+        return effectOf(event) != Effect.KEEPS_REPORT;
+    }
+
+    private static Effect effectOf(Event event) {
+        return event.getType() == EventType.EVENT_TYPE_CLIENT
+                ? BY_KIND.getOrDefault(event.getKind(), Effect.ENDS_REPORT)
+                : Effect.ENDS_REPORT;
+    }
+
+    private static Effect effectOf(IncidentType type) {
+        return switch (type) {
+            case START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_BEFORE,
+                    START_TECHNICAL_PROCESSES_STOPPED_OUTSIDE_MUSTER_BEFORE -> Effect.RESTARTING;
+            case CRASH_LOOP_BACKOFF -> Effect.CRASH_LOOP;
+            case GAVE_UP -> Effect.GAVE_UP;
+            case START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_AFTER,
+                    START_TECHNICAL_PROCESSES_STOPPED_OUTSIDE_MUSTER_AFTER,
+                    NOT_LISTED,
+                    INTERRUPTED -> Effect.ENDS_REPORT;
+            case PROCESS_PID_IS_NOT_ALIVE,
+                    PROCESS_PID_IS_NOT_ALIVE_ADD_TO_RESTART_LIST,
+                    PROCESS_HUNG,
+                    MEMORY_ERROR_WITH_RESTART_BEFORE,
+                    MEMORY_ERROR_WITH_RESTART_AFTER,
+                    MEMORY_ERROR_WITHOUT_RESTART,
+                    ROUTES_KEPT_BACK -> Effect.KEEPS_REPORT;
+        };
     }
 
     /** Returns the cause of a report for people. */

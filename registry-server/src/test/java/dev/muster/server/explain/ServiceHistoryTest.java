@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ServiceHistoryTest {
     private static final long LEASE = 7;
@@ -178,6 +180,31 @@ final class ServiceHistoryTest {
                 "b no CRASH_LOOP 5 its process ended again, and its keeper waits before it restarts it: exit 1, reported by n1",
                 "c no GAVE_UP 6 its process ended too often, and its keeper rarely restarts it: exit 1, reported by n1",
                 "d no GAVE_UP 7 its process ended too often, and its keeper rarely restarts it: exit 1, reported by n1");
+    }
+
+    @Test
+    void restartOfATechnicalUnitIsExplained() {
+        add(event(EventType.EVENT_TYPE_INSTANCE_DEREGISTERED, "a", "deregistered"));
+        add(event(EventType.EVENT_TYPE_CLIENT, "a", "exit 1")
+                .setKind("start_technical_processes_stopped_outside_muster_before"));
+
+        assertExplained("a no RESTARTING 2 its process ended, and its keeper restarts it: exit 1, reported by n1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "memory_error_with_restart_before",
+                "memory_error_with_restart_after",
+                "memory_error_without_restart",
+                "routes_kept_back"
+            })
+    void otherIncidentDoesNotHideARestart(String kind) {
+        add(event(EventType.EVENT_TYPE_CLIENT, "a", "earlier").setKind(kind));
+        add(event(EventType.EVENT_TYPE_CLIENT, "a", "exit 3").setKind(RESTARTING));
+        add(event(EventType.EVENT_TYPE_CLIENT, "a", "later").setKind(kind));
+
+        assertExplained("a no RESTARTING 2 its process ended, and its keeper restarts it: exit 3, reported by n1");
     }
 
     @Test

@@ -41,6 +41,8 @@ import dev.muster.v1.UpdateRequest;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class FleetListsTest extends FleetFixture {
     @Test
@@ -230,6 +232,41 @@ final class FleetListsTest extends FleetFixture {
         assertThat(losses(ListLossesRequest.newBuilder()))
                 .extracting(loss -> loss.getKey().getId(), LostInstance::getHost, LostInstance::getCause)
                 .containsExactly(tuple("1", "h", "web: exit 1"), tuple("2", "h", "web: exit 1"));
+    }
+
+    @Test
+    void firstCrashOfATechnicalUnitIsALoss() {
+        leased("h", "web/1");
+        deregister("web/1");
+        report("web/1", "process_pid_is_not_alive");
+        report("web/1", "process_pid_is_not_alive_add_to_restart_list");
+        report("web/1", "start_technical_processes_stopped_outside_muster_before");
+
+        assertThat(losses(ListLossesRequest.newBuilder()))
+                .extracting(LostInstance::getReason)
+                .containsExactly(ExplanationReason.EXPLANATION_REASON_RESTARTING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "memory_error_with_restart_before",
+                "memory_error_with_restart_after",
+                "memory_error_without_restart",
+                "routes_kept_back"
+            })
+    void otherIncidentNeitherCausesNorTakesBackALoss(String kind) {
+        leased("h", "web/1");
+        deregister("web/1");
+        report("web/1", kind);
+        assertThat(losses(ListLossesRequest.newBuilder())).isEmpty();
+
+        report("web/1", "start_microservices_stopped_outside_muster_before");
+        report("web/1", kind);
+
+        assertThat(losses(ListLossesRequest.newBuilder()))
+                .extracting(LostInstance::getReason)
+                .containsExactly(ExplanationReason.EXPLANATION_REASON_RESTARTING);
     }
 
     @Test

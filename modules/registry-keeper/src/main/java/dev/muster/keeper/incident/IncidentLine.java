@@ -5,6 +5,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.muster.keeper.disk.TextChecksum;
+import dev.muster.reserved.IncidentType;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
@@ -17,9 +18,9 @@ final class IncidentLine {
     private static final Gson JSON = new Gson();
     private static final String TYPE_FIELD = "type";
     private static final String LATER_TYPE_FIELD = "laterType";
-    private static final Set<String> LATER_TYPES = Set.of("NOT_LISTED");
+    private static final Set<String> LATER_TYPES = Set.of(IncidentType.NOT_LISTED.name());
     /** Release 0.1.0 only displays incidents of this type. */
-    private static final String SUBSTITUTE_TYPE = "ROUTES_KEPT_BACK";
+    private static final String SUBSTITUTE_TYPE = IncidentType.ROUTES_KEPT_BACK.name();
 
     private IncidentLine() {}
 
