@@ -76,6 +76,11 @@ public final class Node {
         return process.pid();
     }
 
+    /** The processes that this one has started. */
+    public List<ProcessHandle> children() {
+        return process.children().toList();
+    }
+
     /** Whether the process exists. Also true while it is paused. */
     public boolean isAlive() {
         return process.isAlive();

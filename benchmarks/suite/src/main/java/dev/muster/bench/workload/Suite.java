@@ -42,7 +42,7 @@ public interface Suite {
                         ReadGrowthSuite.all(scale),
                         FleetSuite.all(scale),
                         RateSuite.all(),
-                        List.of(new IdleSuite(), new CommandSuite()))
+                        List.of(new IdleSuite(), new CommandSuite(), new KeeperSuite()))
                 .flatMap(List::stream)
                 .toList();
     }
