@@ -12,7 +12,7 @@
   <artifactId>bridge-spring</artifactId>
   <packaging>pom</packaging>
   <name>Muster :: bridges, application with Spring Boot</name>
-  <description>An application with the clients of other registries, for the tests of the bridges. Contains nothing of Muster.</description>
+  <description>An application with the clients of other registries, for the tests of the bridges, and one with a leak, for those of the keeper. Contains nothing of Muster.</description>
 
   <properties>
     <!-- The oldest supported versions. -->

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }</pre>
  */
 public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
+    private static final int TAIL_LINES = 40;
     private static final Pattern PID = Pattern.compile("\"pid\":([0-9]+)");
 
     private final List<JavaChild> keepers = new ArrayList<>();
@@ -47,12 +48,13 @@ public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
         folder = Files.createTempDirectory("keeper");
     }
 
-    /** Ends all processes. Deletes the files unless the test has failed. */
+    /** Ends all processes. Deletes the files unless the test has failed; then prints incidents and logs. */
     @Override
-    public void afterEach(ExtensionContext test) {
+    public void afterEach(ExtensionContext test) throws IOException {
         end();
         if (test.getExecutionException().isPresent()) {
             System.out.println("the files of the keeper are in " + folder);
+            printTails();
             return;
         }
         // A process can create a file between the listing and its end.
@@ -129,6 +131,20 @@ public final class KeeperHost implements BeforeEachCallback, AfterEachCallback {
 
     private Path manifests() {
         return folder.resolve("manifests");
+    }
+
+    private void printTails() throws IOException {
+        for (Path place : List.of(data(), folder, data().resolve("logs"))) {
+            try (Stream<Path> files = Files.isDirectory(place) ? Files.list(place) : Stream.empty()) {
+                for (Path log : files.filter(file -> file.toString().endsWith(".log"))
+                        .sorted()
+                        .toList()) {
+                    List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
+                    System.out.println("---- the end of " + log);
+                    lines.stream().skip(Math.max(0, lines.size() - TAIL_LINES)).forEach(System.out::println);
+                }
+            }
+        }
     }
 
     private void end() {

@@ -2,6 +2,7 @@
 package dev.muster.testing;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -18,6 +19,23 @@ public final class Programs {
                 .filter(Files::isExecutable)
                 .findFirst()
                 .orElseThrow(() -> skipped("there is no " + String.join(" or ", names) + " on the path"));
+    }
+
+    /** Returns the home of the JDK with this feature version. Skips the test if there is none. */
+    public static Path jdk(int version) throws IOException {
+        Path own = Path.of(System.getProperty("java.home"));
+        if (Runtime.version().feature() == version) {
+            return own;
+        }
+        Path all = Path.of("/usr/lib/jvm");
+        String variable = "JAVA_HOME_" + version + "_X64";
+        try (Stream<Path> installed = Files.isDirectory(all) ? Files.list(all) : Stream.empty()) {
+            Stream<Path> named = installed.filter(home -> home.toString().matches(".*-" + version + "\\b.*"));
+            return Stream.concat(Stream.ofNullable(System.getenv(variable)).map(Path::of), named)
+                    .filter(home -> Files.isExecutable(home.resolve("bin/java")))
+                    .findFirst()
+                    .orElseThrow(() -> skipped("there is no JDK " + version + " in " + all + " or " + variable));
+        }
     }
 
     /** Prints the reason and returns the exception that skips the test. */

@@ -86,7 +86,7 @@ final class MemoryUnderLoadTest {
                 : List.of("-Xss592k instead of -Xss512k", "-Xss684k instead of -Xss592k");
         define("a", jdk);
         define("b", jdk);
-        NginxProxy proxy = NginxProxy.create(host, service);
+        NginxProxy proxy = NginxProxy.withoutRetries(host, service);
         host.keeper(cluster);
         MusterClient client = cluster.client();
         ServiceView view = client.view(service);
@@ -114,7 +114,7 @@ final class MemoryUnderLoadTest {
             }
             causeError(error, instanceOfUnitA(view));
             awaitMemoryErrors(client, 5);
-            traffic.awaitMore(REQUESTS_PER_SECOND);
+            traffic.awaitMore(REQUESTS_PER_SECOND).finish();
             System.out.printf(
                     "%s on %s: %d requests through nginx, failed %d%n",
                     error,

@@ -33,6 +33,15 @@ final class NginxProxy {
 
     /** Writes the configuration and the manifest. Skips the test if there is no nginx on the path. */
     static NginxProxy create(KeeperHost host, String service) {
+        return configure(host, service, "error timeout");
+    }
+
+    /** Like {@link #create}, but nginx does not hide a failed request by repeating it at another instance. */
+    static NginxProxy withoutRetries(KeeperHost host, String service) {
+        return configure(host, service, "off");
+    }
+
+    private static NginxProxy configure(KeeperHost host, String service, String retriedFailures) {
         Path program = Programs.find("nginx");
         Path folder = host.folder();
         try {
@@ -56,10 +65,10 @@ final class NginxProxy {
                       include %1$s/routes/*.conf;
                       server {
                         listen 127.0.0.1:%2$d;
-                        location / { proxy_pass http://%3$s; }
+                        location / { proxy_pass http://%3$s; proxy_next_upstream %4$s; }
                       }
                     }
-                    """.formatted(folder, port, service));
+                    """.formatted(folder, port, service, retriedFailures));
             host.manifest("nginx", """
                     kind: technical
                     argv: [%1$s]

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.keeper;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonElement;
 import com.sun.net.httpserver.HttpServer;
 import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
@@ -11,6 +13,7 @@ import dev.muster.client.InstanceUpdate;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.testing.ClusterTest;
+import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.Programs;
 import dev.muster.testing.TestCluster;
@@ -34,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A keeper with nginx. Skipped if there is no nginx on the path. */
-@ClusterTest(embedded = true, nodes = 1)
+@ClusterTest(embedded = true, nodes = 1, settings = "expiry.budget-percent=100")
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("long")
 final class NginxTest {
@@ -78,6 +81,53 @@ final class NginxTest {
                 .until(() ->
                         proxy.master().filter(master -> master.pid() != before).isPresent());
         awaitAnswer(proxy, "b");
+    }
+
+    @Test
+    void keeperThatReturnsAfterItsLeaseKeepsTheRoutesToItsUnits(TestCluster cluster) throws Exception {
+        NginxProxy proxy = NginxProxy.withoutRetries(host, "own");
+        // Registering several units takes longer than reading their list.
+        int units = 8;
+        for (int i = 0; i < units; i++) {
+            host.manifest("own-" + i, """
+                    argv: [/bin/sleep, 1000]
+                    register: {service: own, endpoints: {http: {host: 127.0.0.1, port: %d}}}
+                    """.formatted(
+                            startService("own-" + i).endpoint("http").port()));
+        }
+        JavaChild keeper = host.keeper(cluster, "--host=returning", "--lease=3s");
+        MusterClient client = cluster.client();
+        for (int i = 0; i < units; i++) {
+            awaitAnswer(proxy, "own-" + i);
+        }
+        awaitConfirmedRoutes();
+        keeper.kill();
+        await("the lease has expired")
+                .until(() -> client.lookup("own").instances().isEmpty());
+        List<ProcessHandle> workers = proxy.master().orElseThrow().children().toList();
+
+        try (Traffic traffic = Traffic.to(proxy.uri(), 50)) {
+            host.keeper(cluster, "--host=returning");
+            await("the units are listed again")
+                    .until(() -> client.lookup("own").instances().size() == units);
+            awaitConfirmedRoutes();
+            traffic.awaitMore(50).finish();
+
+            assertThat(traffic.failures()).isEmpty();
+        }
+        assertThat(proxy.master().orElseThrow().children())
+                .as("the workers, which each change of the routes replaces")
+                .containsExactlyElementsOf(workers);
+    }
+
+    private void awaitConfirmedRoutes() {
+        await("the routes follow the registry").ignoreExceptions().until(() -> {
+            JsonElement route = new KeptUnit(host, "nginx")
+                    .status()
+                    .getAsJsonArray("routes")
+                    .get(0);
+            return route.getAsJsonObject().get("ageMillis").getAsLong() < 2_000;
+        });
     }
 
     /** Starts an HTTP server that answers each request with this name. */

@@ -5,9 +5,12 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.muster.client.EventQuery;
 import dev.muster.client.EventType;
 import dev.muster.client.MusterClient;
+import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.support.Seeds;
 import dev.muster.support.Verdict;
 import dev.muster.testing.ClusterTest;
@@ -15,10 +18,15 @@ import dev.muster.testing.JavaChild;
 import dev.muster.testing.KeeperHost;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -35,9 +43,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("slow")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class RandomKillsTest {
-    private static final int KILLS = 100;
+    private static final int KILLS = Integer.getInteger("keeper.kills", 100);
     private static final int UNITS = 4;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** For each unit, the numbers of the starts whose processes were killed. */
+    private final Map<String, NavigableSet<Long>> killed = new TreeMap<>();
 
     @RegisterExtension
     final KeeperHost host = new KeeperHost();
@@ -74,17 +85,16 @@ final class RandomKillsTest {
                 }
             }
         }
-        units.forEach(this::awaitAlive);
+        units.forEach(this::awaitNewProcess);
+        units.forEach(unit -> new KeptUnit(host, unit).awaitReady());
+        int journaled = units.stream()
+                .mapToInt(unit -> new KeptUnit(host, unit).incidents().size())
+                .sum();
         MusterClient client = cluster.client();
-        await("all incidents are in the event log and have an end")
+        await("all incidents are in the event log")
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
-                .until(() -> incidents(client).stream()
-                                .filter(LoggedIncident::isBegin)
-                                .count()
-                        == incidents(client).stream()
-                                .filter(LoggedIncident::isEnd)
-                                .count());
+                .until(() -> incidents(client).stream().anyMatch(each -> each.line() >= journaled));
 
         List<LoggedIncident> incidents = incidents(client);
         System.out.printf(
@@ -95,11 +105,11 @@ final class RandomKillsTest {
                 incidents.size(),
                 incidents.stream().filter(LoggedIncident::isBegin).count(),
                 incidents.stream().filter(LoggedIncident::isEnd).count());
-        int killedServices = services;
-        Verdict.require(() -> assertEachIsReportedOnce(incidents, killedServices));
+        Verdict.require(() -> assertEachIsReportedOnce(incidents));
+        Verdict.require(() -> killed.forEach((unit, starts) -> assertEachKillIsReported(unit, starts, incidents)));
     }
 
-    private static void assertEachIsReportedOnce(List<LoggedIncident> incidents, int services) {
+    private static void assertEachIsReportedOnce(List<LoggedIncident> incidents) {
         assertThat(incidents.stream().map(LoggedIncident::line))
                 .as("each line of the journal, in order, once")
                 .containsExactlyElementsOf(
@@ -107,7 +117,6 @@ final class RandomKillsTest {
         Map<String, List<LoggedIncident>> byId = incidents.stream()
                 .filter(each -> each.isBegin() || each.isEnd())
                 .collect(groupingBy(LoggedIncident::incident));
-        assertThat(byId).hasSizeGreaterThanOrEqualTo(services / 2);
         assertThat(byId.values()).allSatisfy(pair -> {
             assertThat(pair).hasSize(2);
             assertThat(pair.get(0).isBegin()).isTrue();
@@ -115,17 +124,48 @@ final class RandomKillsTest {
         });
     }
 
-    private void killUnit(String unit) {
-        awaitAlive(unit);
-        ProcessHandle.of(host.pid(unit)).ifPresent(ProcessHandle::destroyForcibly);
+    /** An incident has the number of the next start, or of a later one if a keeper was killed in that start. */
+    private static void assertEachKillIsReported(
+            String unit, NavigableSet<Long> starts, List<LoggedIncident> incidents) {
+        List<Long> reported = incidents.stream()
+                .filter(each -> each.isBegin() && each.incident().startsWith(unit + "."))
+                .map(each -> Long.parseLong(each.incident().substring(unit.length() + 1)))
+                .toList();
+        for (long start : starts) {
+            long nextKilled = Objects.requireNonNullElse(starts.higher(start), Long.MAX_VALUE);
+            assertThat(reported)
+                    .as("an incident for the kill of start %d of %s", start, unit)
+                    .anyMatch(number -> number > start && number <= nextKilled);
+        }
     }
 
-    private void awaitAlive(String unit) {
-        await(unit + " runs")
+    private record Start(long number, ProcessHandle process) {}
+
+    private void killUnit(String unit) {
+        Start start = awaitNewProcess(unit);
+        start.process().destroyForcibly();
+        killedStarts(unit).add(start.number());
+    }
+
+    /** Waits for a process that was not killed yet. A killed one looks alive until its parent has reaped it. */
+    private Start awaitNewProcess(String unit) {
+        return await(unit + " runs")
                 .atMost(TIMEOUT)
-                .until(() -> ProcessHandle.of(host.pid(unit))
-                        .filter(ProcessHandle::isAlive)
-                        .isPresent());
+                .ignoreExceptions()
+                .until(() -> storedStart(unit), start -> !killedStarts(unit).contains(start.number()));
+    }
+
+    private NavigableSet<Long> killedStarts(String unit) {
+        return killed.computeIfAbsent(unit, any -> new TreeSet<>());
+    }
+
+    /** Reads the state file, so that processes are also killed while no keeper runs. Throws if there is no process. */
+    private Start storedStart(String unit) throws IOException {
+        String state = ChecksummedFile.read(host.data().resolve("units/" + unit + ".state"))
+                .orElseThrow();
+        JsonObject memo = JsonParser.parseString(state).getAsJsonObject().getAsJsonObject("memo");
+        long pid = memo.getAsJsonObject("process").get("pid").getAsLong();
+        return new Start(memo.get("starts").getAsLong(), ProcessHandle.of(pid).orElseThrow());
     }
 
     private static List<LoggedIncident> incidents(MusterClient client) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.tests.keeper;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.ServiceInstance;
@@ -86,6 +87,16 @@ final class Traffic implements AutoCloseable {
         long target = answered() + count;
         await(count + " more requests are answered").atMost(TIMEOUT).until(() -> answered() >= target);
         return this;
+    }
+
+    /** Sends no further request, and waits for the pending ones, so that a hanging request counts as failed. */
+    void finish() throws InterruptedException {
+        for (ExecutorService threads : List.of(timer, executor)) {
+            threads.shutdown();
+            assertThat(threads.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .as("all requests have ended")
+                    .isTrue();
+        }
     }
 
     @Override

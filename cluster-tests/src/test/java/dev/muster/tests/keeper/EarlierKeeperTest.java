@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.tests.keeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.muster.client.MusterClient;
+import dev.muster.client.ServiceInstance;
+import dev.muster.keeper.incident.Incident;
+import dev.muster.reserved.IncidentType;
+import dev.muster.testing.ClusterTest;
+import dev.muster.testing.JavaChild;
+import dev.muster.testing.KeeperHost;
+import dev.muster.testing.Release;
+import dev.muster.testing.TestCluster;
+import dev.muster.tests.upgrade.EarlierRelease;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Keepers of release 0.5.0 and of this release adopt the units of each other. */
+@ClusterTest(embedded = true, nodes = 1)
+@Tag("upgrade")
+final class EarlierKeeperTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static Release earlier;
+
+    /** A service for each test, because the tests share a cluster. */
+    private final String service = "orders-" + UUID.randomUUID();
+
+    @RegisterExtension
+    final KeeperHost host = new KeeperHost();
+
+    private final KeptUnit unit = new KeptUnit(host, "orders");
+
+    @BeforeAll
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    static void build() throws IOException, InterruptedException {
+        earlier = EarlierRelease.named("0.5.0");
+    }
+
+    @Test
+    void idleUnitIsAdoptedAndHandedBack(TestCluster cluster) {
+        MusterClient client = cluster.client();
+        JavaChild keeper = keeper(earlier, cluster, "100ms");
+        ServiceInstance listed = awaitOneListedProcess(client, 0);
+
+        for (Release next : List.of(Release.current(), earlier)) {
+            long pid = unit.pid();
+            await("the claim is stored").until(() -> host.unitState(unit.name()).contains("@"));
+            keeper.stop();
+            keeper = keeper(next, cluster, "100ms");
+
+            ServiceInstance adopted =
+                    awaitOneListedProcess(client, listed.listing().lease());
+            assertThat(unit.pid()).isEqualTo(pid);
+            assertThat(adopted.listing().incarnation())
+                    .isEqualTo(listed.listing().incarnation());
+            assertThat(unit.incidents()).isEmpty();
+
+            // The next keeper gets a process that this release has started.
+            unit.command("restart");
+            unit.awaitSuccessorOf(pid);
+            listed = awaitOneListedProcess(client, 0);
+        }
+    }
+
+    @Test
+    void grownHeapStaysAtTheNextStart(TestCluster cluster) throws IOException {
+        JavaChild keeper = keeper(earlier, cluster, "100ms");
+        long lease = awaitOneListedProcess(cluster.client(), 0).listing().lease();
+        unit.provoke("/oom");
+        unit.awaitOutcome(TIMEOUT);
+        unit.assertHealedOnce(32);
+        long pid = unit.pid();
+        long heap = unit.heapMegabytes();
+
+        keeper.stop();
+        keeper(Release.current(), cluster, "100ms");
+        awaitOneListedProcess(cluster.client(), lease);
+        assertThat(unit.pid()).isEqualTo(pid);
+        ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+
+        unit.awaitSuccessorOf(pid);
+        assertThat(unit.heapMegabytes()).isEqualTo(heap);
+        assertThat(unit.memoryIncidents()).hasSize(2);
+    }
+
+    @Test
+    void replacementIsAdoptedBeforeTheSwitch(TestCluster cluster) throws IOException {
+        JavaChild keeper = keeper(earlier, cluster, "100ms");
+        long lease = awaitOneListedProcess(cluster.client(), 0).listing().lease();
+        Path hold = Files.createFile(MemoryErrorService.hold(unit));
+        unit.provoke("/oom");
+        await("the second process runs").until(() -> unit.processes().size() == 2);
+
+        keeper.kill();
+        Files.delete(hold);
+        keeper(Release.current(), cluster, "100ms");
+
+        awaitOneListedProcess(cluster.client(), lease);
+        assertInterrupted();
+    }
+
+    @Test
+    void replacementIsAdoptedAfterTheSwitch(TestCluster cluster) throws IOException {
+        JavaChild keeper = keeper(earlier, cluster, "5m");
+        long lease = awaitOneListedProcess(cluster.client(), 0).listing().lease();
+        long old = unit.pid();
+        unit.provoke("/oom");
+        long successor = unit.awaitSuccessorOf(old);
+
+        keeper.kill();
+        assertThat(unit.processes()).containsExactlyInAnyOrder(old, successor);
+        keeper(Release.current(), cluster, "100ms");
+
+        assertThat(awaitOneListedProcess(cluster.client(), lease).id()).isEqualTo("orders.2");
+        assertThat(unit.pid()).isEqualTo(successor);
+        assertThat(unit.heapMegabytes()).isGreaterThan(32);
+        assertInterrupted();
+        assertThat(unit.memoryIncidents()).hasSize(2);
+    }
+
+    private JavaChild keeper(Release release, TestCluster cluster, String drain) {
+        host.manifest(unit.name(), """
+                argv: [%s, '${port.http}']
+                register: {service: %s, endpoints: {http: {host: 127.0.0.1, port: auto}}}
+                ready: {http: 'http://127.0.0.1:${port.http}/'}
+                drain: %s
+                """.formatted(MemoryErrorService.argv(unit), service, drain));
+        return host.keeper(release, cluster, "--host=" + service, "--lease=20s");
+    }
+
+    /** Waits until the unit has one process, which serves and is listed with another lease than this. */
+    private ServiceInstance awaitOneListedProcess(MusterClient client, long formerLease) {
+        await().ignoreExceptions().untilAsserted(() -> {
+            assertThat(client.lookup(service).instances()).singleElement().satisfies(instance -> {
+                assertThat(instance.listing().lease()).isNotEqualTo(formerLease);
+                assertThat(instance.endpoint("http").port()).isEqualTo(unit.port());
+            });
+            assertThat(unit.processes()).containsExactly(unit.pid());
+            unit.get("/");
+        });
+        return client.lookup(service).instances().get(0);
+    }
+
+    /** The next keeper may replace the old process in an incident of its own. */
+    private void assertInterrupted() {
+        assertThat(unit.incidents())
+                .extracting(KeptUnit::typeOf)
+                .startsWith(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE, IncidentType.INTERRUPTED);
+        await("each incident has one outcome").untilAsserted(() -> {
+            Map<String, List<Incident>> byId = unit.incidents().stream().collect(Collectors.groupingBy(Incident::id));
+            for (List<Incident> pair : byId.values()) {
+                assertThat(pair)
+                        .extracting(each -> KeptUnit.typeOf(each).isOutcome())
+                        .containsExactly(false, true);
+            }
+        });
+    }
+}

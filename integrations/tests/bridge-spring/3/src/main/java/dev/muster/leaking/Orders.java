@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.leaking;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A service whose leak a request switches on, so that the next process has none. Thread-safe. */
+final class Orders {
+    private static final int MEGABYTE = 1 << 20;
+    private static final int ORDER_BYTES = 4096;
+    private static final int BUFFER_MEGABYTES = 8;
+
+    /** Large, so that other threads mostly find memory: a JVM has stack traces only for its first few errors. */
+    private static final int CHUNK_MEGABYTES = 4;
+
+    private final List<byte[]> kept = new ArrayList<>();
+    private final List<byte[]> buffers = new ArrayList<>();
+    private double ordersPerNano;
+    private long leakStart;
+
+    /** Returns the body of the response. Only the path {@code /} leaks. */
+    String answer(String path, String query) {
+        return switch (path) {
+            case "/" -> order();
+            case "/leak" -> leakWithin(Duration.ofSeconds(Long.parseLong(query)));
+            case "/flood" -> flood();
+            case "/heap" ->
+                ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                        .getVMOption("MaxHeapSize")
+                        .getValue();
+            case "/ready", "/alive" -> "ok";
+            default -> throw new IllegalArgumentException("path: " + path);
+        };
+    }
+
+    /** Needs this much heap until it returns. */
+    synchronized void load(int megabytes) {
+        try {
+            allocate(buffers, megabytes);
+        } finally {
+            buffers.clear();
+        }
+    }
+
+    /** The leak follows the clock, so that its speed does not depend on the number of calls. */
+    private synchronized String order() {
+        double due = (System.nanoTime() - leakStart) * ordersPerNano;
+        while (kept.size() < due) {
+            kept.add(new byte[ORDER_BYTES]);
+        }
+        return "ok";
+    }
+
+    private synchronized String leakWithin(Duration time) {
+        ManagementFactory.getMemoryMXBean().gc();
+        Runtime jvm = Runtime.getRuntime();
+        long free = jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory();
+        ordersPerNano = (double) free / ORDER_BYTES / time.toNanos();
+        leakStart = System.nanoTime();
+        return "ok";
+    }
+
+    /** Fills the heap for good. Only the buffers become free, which leaves room to log the error. */
+    private synchronized String flood() {
+        try {
+            allocate(buffers, BUFFER_MEGABYTES);
+            allocate(kept, Integer.MAX_VALUE);
+            return "ok";
+        } finally {
+            buffers.clear();
+        }
+    }
+
+    private static void allocate(List<byte[]> target, int megabytes) {
+        for (int i = 0; i < megabytes; i += CHUNK_MEGABYTES) {
+            target.add(new byte[CHUNK_MEGABYTES * MEGABYTE]);
+        }
+    }
+}
