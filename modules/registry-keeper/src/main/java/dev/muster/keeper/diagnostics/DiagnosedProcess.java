@@ -8,12 +8,12 @@ import java.util.Optional;
 /**
  * The process that a bundle describes. Immutable.
  *
- * @param pid the process id
+ * @param pid the process id, or {@link #ENDED}
  * @param console executes diagnostic commands in the JVM
  * @param heapDump whether the bundle includes a heap dump
  * @param log the log file of the process
  * @param newLog the log file of its replacement
- * @param manifest the manifest of the unit, as text
+ * @param texts further files by their names, such as the manifest
  * @param facts further facts for the description file: the kind of error, class and method, old and new size
  */
 public record DiagnosedProcess(
@@ -22,5 +22,8 @@ public record DiagnosedProcess(
         boolean heapDump,
         Optional<Path> log,
         Optional<Path> newLog,
-        Optional<String> manifest,
-        Map<String, String> facts) {}
+        Map<String, String> texts,
+        Map<String, String> facts) {
+    /** Replaces the id of an ended process, which another process may have now. */
+    public static final long ENDED = 0;
+}

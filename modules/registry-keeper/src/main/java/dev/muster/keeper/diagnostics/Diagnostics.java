@@ -32,6 +32,9 @@ public final class Diagnostics {
     /** The file that describes all other files. */
     public static final String DESCRIPTION = "bundle.json";
 
+    /** The file with the class histogram. */
+    public static final String HISTOGRAM = "class-histogram.txt";
+
     private static final Duration QUICK_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SLOW_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration HEAP_DUMP_TIMEOUT = Duration.ofMinutes(4);
@@ -74,20 +77,20 @@ public final class Diagnostics {
             this.heapDumpLimit = heapDumpLimit;
         }
 
-        /** Collects the cheapest and most useful parts first. */
+        /** Begins with the parts that need no answer. The others follow by value: the JVM may be killed meanwhile. */
         List<Part> run() {
-            writeCommandOutput("threads.txt", "Thread.print -l", SLOW_TIMEOUT);
             add(files.write("process.txt", MAX_OUTPUT_BYTES, this::writeProcessState));
             target.log().ifPresent(log -> add(files.write("log.txt", MAX_LOG_BYTES, out -> copyEnd(log, out))));
             target.newLog()
                     .ifPresent(log -> add(files.write("new-instance.log", MAX_LOG_BYTES, out -> copyStart(log, out))));
-            target.manifest().ifPresent(text -> writeText("manifest.txt", text));
+            target.texts().forEach(this::writeText);
+            writeCommandOutput(HISTOGRAM, "GC.class_histogram", SLOW_TIMEOUT);
+            writeCommandOutput("threads.txt", "Thread.print -l", SLOW_TIMEOUT);
             writeCommandOutput("vm-flags.txt", "VM.flags", QUICK_TIMEOUT);
-            writeCommandOutput("vm-info.txt", "VM.info", QUICK_TIMEOUT);
-            writeCommandOutput("class-histogram.txt", "GC.class_histogram", SLOW_TIMEOUT);
             if (target.heapDump()) {
                 add(heapDump());
             }
+            writeCommandOutput("vm-info.txt", "VM.info", QUICK_TIMEOUT);
             String failed = files.describe(time, target.facts(), parts, true);
             parts.add(new Part(DESCRIPTION, failed.isEmpty() ? Part.Outcome.KEPT : Part.Outcome.MISSING, 0, 0, failed));
             return List.copyOf(parts);
@@ -125,12 +128,17 @@ public final class Diagnostics {
             String reason;
             long bytes = 0;
             try {
-                Optional<String> refusal = refusal();
+                long used = usedHeap();
+                Optional<String> refusal = heapDumpLimit.refusal(used);
                 if (refusal.isPresent()) {
                     return files.finish(HEAP_FILE, 0, false, refusal.get(), start);
                 }
                 ByteArrayOutputStream answer = new ByteArrayOutputStream();
-                runCommand("GC.heap_dump -gz=1 \"" + file.toAbsolutePath() + "\"", HEAP_DUMP_TIMEOUT, answer);
+                HeapDumpTransfer.write(
+                        target.pid(),
+                        file,
+                        used,
+                        path -> runCommand("GC.heap_dump -gz=1 \"" + path + "\"", HEAP_DUMP_TIMEOUT, answer));
                 String text = answer.toString(StandardCharsets.UTF_8).strip();
                 boolean exists = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
                 bytes = exists ? Files.size(file) : 0;
@@ -141,16 +149,18 @@ public final class Diagnostics {
             return files.finish(HEAP_FILE, bytes, reason.isEmpty(), reason, start);
         }
 
-        private Optional<String> refusal() throws IOException {
+        private long usedHeap() throws IOException {
             ByteArrayOutputStream info = new ByteArrayOutputStream();
-            runCommand("GC.heap_info", QUICK_TIMEOUT, info);
+            runCommand("GC.heap_info", SLOW_TIMEOUT, info);
             return UsedHeap.bytes(info.toString(StandardCharsets.UTF_8))
-                    .map(heapDumpLimit::refusal)
-                    .orElse(Optional.of("how much of the heap is in use is not known"));
+                    .orElseThrow(() -> new IOException("how much of the heap is in use is not known"));
         }
 
         /** Writes the process state from the kernel, which is also available for a stopped process. */
         private void writeProcessState(OutputStream out) throws IOException {
+            if (target.pid() == DiagnosedProcess.ENDED) {
+                throw new IOException("the process has ended");
+            }
             Path proc = Path.of("/proc", Long.toString(target.pid()));
             out.write(Files.readAllBytes(proc.resolve("status")));
             out.write("\nthread, name, state:\n".getBytes(StandardCharsets.UTF_8));

@@ -13,8 +13,20 @@ public record ErrorSite(String className, String methodName, Source source) {
     public enum Source {
         /** The first application frame in the stack trace that the program wrote to its log. */
         TRACE,
+        /** The first frame of a stack trace that has only frames of the JDK and of frameworks. */
+        LIBRARY,
         /** The position of the failed thread when the error was detected, up to one polling interval later. */
         THREAD
+    }
+
+    /** The location for an incident. A guess is marked. */
+    String describe() {
+        return this
+                + switch (source) {
+                    case TRACE -> "";
+                    case LIBRARY -> " (a guess: the trace has no frame of the application)";
+                    case THREAD -> " (a guess: the thread was there shortly afterwards)";
+                };
     }
 
     @Override

@@ -1,38 +1,105 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A memory error in the log of a program, with the first application frame of its stack trace. Immutable.
  *
  * @param kind the kind of error, derived from its message
  * @param site class and method; empty if no stack trace followed
+ * @param form how the error appears
+ * @param laterLines the number of lines that follow, without those of stack traces
  */
-public record ErrorTrace(MemoryErrorKind kind, Optional<ErrorSite> site) {
+record ErrorTrace(MemoryErrorKind kind, Optional<ErrorSite> site, Form form, int laterLines) {
     private static final Pattern HEAD = Pattern.compile(
-            "(?:^|[\\s:])(?:java\\.lang\\.(?<type>OutOfMemoryError|StackOverflowError)"
-                    + "|io\\.netty\\.util\\.internal\\.(?<netty>OutOfDirectMemoryError))(?:: ?(?<message>.*))?$",
+            "(?<![\\w.])(?:java\\.lang\\.(?<type>OutOfMemoryError|StackOverflowError)"
+                    + "|io\\.netty\\.util\\.internal\\.(?<netty>OutOfDirectMemoryError))(?![\\w.])"
+                    + "(?:: ?(?<message>.*))?",
             Pattern.DOTALL);
 
-    /**
-     * Finds all memory errors in these lines, in order. A log line that only mentions an error looks the same.
-     * Therefore the result only adds details to errors that the JVM has counted. It is evidence by itself only for
-     * DIRECT errors, which the JVM does not count, and for a JVM that does not respond any more.
-     */
-    public static List<ErrorTrace> in(List<String> lines) {
-        List<ErrorTrace> traces = new ArrayList<>();
-        for (int i = 0; i < lines.size(); i++) {
-            Matcher head = HEAD.matcher(lines.get(i));
-            if (head.find()) {
-                traces.add(new ErrorTrace(kind(head), site(lines.subList(i + 1, lines.size()))));
+    /** An error with more lines after it is not among the last things that a program wrote. */
+    private static final int LAST_LINES = 30;
+
+    /** The ways in which an error appears in a log. */
+    enum Form {
+        /** Within another message, without a stack trace. */
+        MENTION,
+        /** As a program prints an exception. */
+        PRINTED,
+        /** As the JVM prints an exception that ends a thread. */
+        UNCAUGHT,
+        /** As the JVM announces its end by {@code -XX:+ExitOnOutOfMemoryError} or a similar option. */
+        FATAL
+    }
+
+    /** Finds all memory errors in a part of a log, in order. They may be errors of other processes. */
+    static List<ErrorTrace> in(String text) {
+        if (!namesError(text)) {
+            return List.of();
+        }
+        // A JSON log has the whole stack trace in one line.
+        List<String> lines = text.lines()
+                .flatMap(line -> namesError(line)
+                        ? line.replace("\\n", "\n").replace("\\t", "\t").lines()
+                        : Stream.of(line))
+                .toList();
+        Deque<ErrorTrace> traces = new ArrayDeque<>();
+        int laterLines = 0;
+        int end = lines.size();
+        for (int i = end - 1; i >= 0; i--) {
+            String line = lines.get(i);
+            if (namesError(line)) {
+                Matcher head = HEAD.matcher(line);
+                if (head.find()) {
+                    Optional<ErrorSite> site = site(lines.subList(i + 1, end));
+                    traces.addFirst(
+                            new ErrorTrace(kind(head), site, form(line, head.start(), site.isPresent()), laterLines));
+                    end = i;
+                }
             }
+            laterLines += line.isEmpty() || Character.isWhitespace(line.charAt(0)) ? 0 : 1;
         }
         return List.copyOf(traces);
+    }
+
+    /** The most precise location in these traces. Among equals the last one wins, which is the root cause. */
+    static Optional<ErrorSite> bestSite(Stream<ErrorTrace> traces) {
+        return traces.flatMap(trace -> trace.site().stream())
+                .reduce((earlier, later) -> later.source().compareTo(earlier.source()) <= 0 ? later : earlier);
+    }
+
+    boolean isNearEnd() {
+        return laterLines <= LAST_LINES;
+    }
+
+    boolean namesApplication() {
+        return site.filter(found -> found.source() == ErrorSite.Source.TRACE).isPresent();
+    }
+
+    private static boolean namesError(String text) {
+        return text.contains("MemoryError") || text.contains("StackOverflowError");
+    }
+
+    private static Form form(String line, int start, boolean hasFrames) {
+        String before = line.substring(0, start).strip();
+        if (before.endsWith("Terminating due to") || before.endsWith("Aborting due to") || before.equals("#")) {
+            return Form.FATAL;
+        }
+        if ((before.startsWith("Exception in thread \"") && before.endsWith("\""))
+                || (before.equals("Exception:") && line.contains("thrown from the UncaughtExceptionHandler"))) {
+            return Form.UNCAUGHT;
+        }
+        // The frames after "SomeException: java.lang.OutOfMemoryError" may only show where a response was received.
+        boolean printed =
+                before.isEmpty() || before.equals("Caused by:") || (hasFrames && !before.contains("Exception: "));
+        return printed ? Form.PRINTED : Form.MENTION;
     }
 
     private static MemoryErrorKind kind(Matcher head) {
@@ -70,7 +137,7 @@ public record ErrorTrace(MemoryErrorKind kind, Optional<ErrorSite> site) {
             if (frame.get().isProgram()) {
                 return Optional.of(site);
             }
-            first = first.isPresent() ? first : Optional.of(site);
+            first = first.isPresent() ? first : Optional.of(frame.get().site(ErrorSite.Source.LIBRARY));
         }
         return first;
     }

@@ -1,68 +1,103 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
+import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.RandomAccessFile;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads new lines of a log file, up to a maximum size for each call. Skips older lines if there are too many. Starts
- * again at the beginning if the file was truncated. Not thread-safe.
+ * Finds memory errors in the new lines of a log, which may be rotated or truncated. Reads at most the last MiB in each
+ * call. Keeps the file open, like the process that writes it. Not thread-safe.
  */
-final class LogFollower {
-    private static final int MAX_READ_BYTES = 256 << 10;
+final class LogFollower implements Closeable {
+    private static final int MAX_READ_BYTES = 1 << 20;
 
-    private final Path file;
-    private long position;
+    private final Path path;
+    private final LogPosition start;
+    private LogPosition position;
+    private @Nullable RandomAccessFile file;
+    private boolean postponed;
+    private boolean closed;
 
-    /** Starts at the present end of the file. */
-    LogFollower(Path file) {
-        this.file = file;
-        this.position = size();
+    LogFollower(Path path, LogPosition from) {
+        this.path = path;
+        this.start = from.equals(LogPosition.END) ? LogPosition.endOf(path) : from;
+        this.position = start;
     }
 
     /**
-     * The lines since the previous call. The last line may be incomplete, and so may a stack trace that the program is
-     * writing.
+     * The errors since the previous call.
+     *
+     * @param patient whether a line or stack trace that may be incomplete is left for the next call
      */
-    List<String> lines() {
-        long size = size();
-        if (size == position) {
-            return List.of();
-        }
-        if (size < position) {
-            position = 0;
-        }
-        position = Math.max(position, size - MAX_READ_BYTES);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            ByteBuffer buffer = ByteBuffer.allocate((int) (size - position));
-            while (buffer.hasRemaining() && channel.read(buffer, position + buffer.position()) >= 0) {
-                // One read may return only a part of the file.
+    List<ErrorTrace> read(boolean patient) {
+        try {
+            RandomAccessFile log = open();
+            long end = log.length();
+            if (patient && end == position.offset()) {
+                return List.of();
             }
-            position += buffer.position();
-            return StandardCharsets.UTF_8
-                    .decode(buffer.flip())
-                    .toString()
-                    .lines()
-                    .toList();
+            String text = text(log, Math.max(position.findIn(log), end - MAX_READ_BYTES), end);
+            int complete = patient && text.length() < MAX_READ_BYTES ? text.lastIndexOf('\n') + 1 : text.length();
+            List<ErrorTrace> traces = ErrorTrace.in(text.substring(0, complete));
+            postponed = patient
+                    && !postponed
+                    && traces.stream().anyMatch(trace -> trace.laterLines() == 0 && !trace.namesApplication());
+            if (postponed) {
+                return List.of();
+            }
+            position = LogPosition.at(log, end - text.length() + complete);
+            return traces;
         } catch (IOException e) {
+            // The file is missing, or was rotated during the read. The next call starts at the same position.
             return List.of();
         }
     }
 
-    private long size() {
+    /** The last bytes after the position at which this follower started; empty if the file is unreadable. */
+    String tail(int maxBytes) {
         try {
-            return Files.size(file);
-        } catch (NoSuchFileException e) {
-            return 0;
+            RandomAccessFile log = open();
+            long end = log.length();
+            String text = text(log, Math.max(start.findIn(log), end - maxBytes), end);
+            return new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            return position;
+            return "";
         }
+    }
+
+    LogPosition position() {
+        return position;
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed = true;
+        if (file != null) {
+            file.close();
+        }
+    }
+
+    private RandomAccessFile open() throws IOException {
+        if (closed) {
+            throw new ClosedChannelException();
+        }
+        if (file == null) {
+            file = new RandomAccessFile(path.toFile(), "r");
+        }
+        return file;
+    }
+
+    /** One character for each byte. */
+    private static String text(RandomAccessFile log, long from, long to) throws IOException {
+        byte[] bytes = new byte[(int) Math.max(0, to - from)];
+        log.seek(from);
+        log.readFully(bytes);
+        return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 }

@@ -3,51 +3,74 @@ package dev.muster.keeper.memory;
 
 import dev.muster.keeper.diagnostics.DiagnosedProcess;
 import dev.muster.keeper.diagnostics.Diagnostics;
-import dev.muster.keeper.incident.ArchiveException;
+import dev.muster.keeper.diagnostics.JvmConsole;
+import dev.muster.keeper.heap.ClassHistogram;
 import dev.muster.keeper.incident.IncidentArchive;
+import dev.muster.keeper.jvm.AttachedJvm;
 import dev.muster.keeper.process.ProcessId;
-import dev.muster.keeper.process.Processes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.TreeMap;
 
 /**
  * The diagnostic bundle of a JVM that had a memory error.
  *
  * @param unit the name of the unit
  * @param name the name of the bundle in the archive
- * @param process the process that had the error
- * @param log the log file of this process
  * @param newLog the log file of the process that replaces it, if both run at once
  * @param manifest the manifest of the unit, as text
  * @param facts the facts for the description of the bundle
  */
 public record MemoryErrorBundle(
-        String unit,
-        String name,
-        ProcessId process,
-        Path log,
-        Optional<Path> newLog,
-        String manifest,
-        Map<String, String> facts) {
-    private static final Logger LOG = LoggerFactory.getLogger(MemoryErrorBundle.class);
+        String unit, String name, Optional<Path> newLog, String manifest, Map<String, String> facts) {
 
-    /** Collects the diagnostics from the running JVM and stores them in the archive. Blocks. A failure is only logged. */
-    public void store(IncidentArchive archive, Processes processes, InstantSource clock) {
-        AttachedJvm jvm = new AttachedJvm(processes, process);
-        DiagnosedProcess target = new DiagnosedProcess(
-                process.pid(), jvm::run, true, Optional.of(log), newLog, Optional.of(manifest), facts);
+    /** The beginning of a histogram, which has the largest classes. */
+    private static final int HISTOGRAM_BYTES = 8 << 10;
+
+    /** Collects the diagnostics, stores them in the archive, and returns the largest classes. Blocks. */
+    String store(IncidentArchive archive, WatchedJvm.Context context, Optional<WatchedJvm> watched, Path log)
+            throws IOException {
+        ProcessId process = watched.map(WatchedJvm::process).orElse(context.root());
+        AttachedJvm jvm = new AttachedJvm(context.processes(), process);
+        JvmConsole console = (command, timeout, output) -> {
+            if (!context.processes().isAlive(process)) {
+                throw new IOException("the process has ended");
+            }
+            if (watched.filter(found -> !found.allowsAttach()).isPresent()) {
+                throw new IOException("the JVM accepts no diagnostic commands from the keeper");
+            }
+            jvm.run(command, timeout, output);
+        };
+        Map<String, String> texts = new TreeMap<>(context.output().files());
+        texts.put("manifest.txt", manifest);
+        watched.ifPresent(
+                found -> texts.putAll(found.heap().files(context.clock().instant())));
+        long pid = context.processes().isAlive(process) ? process.pid() : DiagnosedProcess.ENDED;
+        DiagnosedProcess target = new DiagnosedProcess(pid, console, true, Optional.of(log), newLog, texts, facts);
+        IncidentArchive.Draft draft = archive.create(unit, name);
         try {
-            IncidentArchive.Draft draft = archive.create(unit, name);
-            new Diagnostics(clock, System::nanoTime).collect(draft.folder(), target, archive::refusal);
-            draft.complete();
-        } catch (ArchiveException | IllegalArgumentException e) {
-            LOG.error("cannot store the diagnostics bundle of {}: {}", unit, e.getMessage());
+            new Diagnostics(context.clock(), System::nanoTime).collect(draft.folder(), target, archive::refusal);
+            return largestClasses(draft.folder().resolve(Diagnostics.HISTOGRAM))
+                    .or(() -> watched.map(WatchedJvm::largestClasses))
+                    .orElse("");
         } finally {
             jvm.cleanUp();
+            draft.complete();
+        }
+    }
+
+    private static Optional<String> largestClasses(Path histogram) throws IOException {
+        if (!Files.exists(histogram)) {
+            return Optional.empty();
+        }
+        try (InputStream in = Files.newInputStream(histogram)) {
+            return ClassHistogram.parse(new String(in.readNBytes(HISTOGRAM_BYTES), StandardCharsets.UTF_8))
+                    .map(ClassHistogram::largest);
         }
     }
 }

@@ -60,6 +60,18 @@ final class MemoryErrorTracker {
         return findings;
     }
 
+    /** The errors that the ring buffer shows since the last {@link #update}, for a JVM whose counters are late. */
+    List<Finding> preview(ExceptionRing ring) {
+        Map<MemoryErrorKind, Finding> byKind = new LinkedHashMap<>();
+        for (Entry entry : ring.memoryErrorsSince(lastRing)) {
+            byKind.merge(
+                    entry.kind(),
+                    new Finding(entry.kind(), 1, Optional.of(entry)),
+                    (sum, one) -> new Finding(sum.kind(), sum.count() + 1, one.newest()));
+        }
+        return List.copyOf(byKind.values());
+    }
+
     /** The counters of all errors that {@link #update} has returned. */
     ErrorCounts reported() {
         return reported;

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
+import dev.muster.keeper.jvm.AttachedJvm;
 import dev.muster.keeper.memory.ExceptionRing.Entry;
 import dev.muster.keeper.memory.MemoryErrorTracker.Finding;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Polls one JVM for memory errors. For a healthy JVM, a poll is a single cheap command. Not thread-safe. */
 final class MemoryProbe {
@@ -23,7 +22,7 @@ final class MemoryProbe {
     private static final Pattern ELAPSED = Pattern.compile("elapsed time: (\\d+\\.\\d+) seconds");
 
     /** Long enough for a JVM that spends its time in garbage collection, because such a JVM is about to fail. */
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(2);
+    static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(2);
 
     /** The maximum time that a report waits for its class and method. */
     private static final Duration SITE_TIMEOUT = Duration.ofMillis(500);
@@ -34,8 +33,23 @@ final class MemoryProbe {
     /** The minimum interval between two thread dumps, for a JVM that throws many errors. */
     private static final Duration SITE_PERIOD = Duration.ofSeconds(10);
 
+    /**
+     * New errors of one kind.
+     *
+     * @param at the time of the last one
+     * @param thread the address of its thread, if known
+     */
+    record Thrown(MemoryErrorKind kind, long count, Instant at, Optional<String> thread) {}
+
+    /**
+     * The errors since the last answer that had counters.
+     *
+     * @param counts the counters including these errors; empty if the JVM gave only its ring buffer
+     */
+    record Answer(List<Thrown> errors, Optional<ErrorCounts> counts) {}
+
     private final AttachedJvm jvm;
-    private final Optional<LogFollower> log;
+
     private final InstantSource clock;
     private final LongSupplier nanoClock;
     private final MemoryErrorTracker tracker;
@@ -43,23 +57,10 @@ final class MemoryProbe {
     private Optional<Instant> started = Optional.empty();
     private Optional<Long> siteReadNanos = Optional.empty();
 
-    /**
-     * The stack traces of the previous poll. A program may write the trace after that poll read the ring buffer and
-     * before it read the log.
-     */
-    private List<ErrorTrace> loggedBefore = List.of();
+    MemoryProbe(AttachedJvm jvm, ErrorCounts reported, InstantSource clock, LongSupplier nanoClock) {
 
-    /** Stack traces that were read while searching for an error's location. The next poll counts them. */
-    private List<ErrorTrace> readAhead = List.of();
-
-    MemoryProbe(
-            AttachedJvm jvm,
-            ErrorCounts reported,
-            Optional<LogFollower> log,
-            InstantSource clock,
-            LongSupplier nanoClock) {
         this.jvm = jvm;
-        this.log = log;
+
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.tracker = new MemoryErrorTracker(reported);
@@ -70,29 +71,27 @@ final class MemoryProbe {
      *
      * @throws AttachException if the JVM did not respond; a later poll returns the errors of this period
      */
-    List<MemoryError> poll() throws IOException {
+    Answer poll() throws IOException {
         ExceptionRing ring = ExceptionRing.parse(jvm.run(RING, COMMAND_TIMEOUT));
-        List<Finding> findings = List.of();
-        if (tracker.isCounterReadNeeded(ring) || isDue(countersReadNanos, COUNTERS_PERIOD)) {
-            String info = jvm.run(COUNTERS, COMMAND_TIMEOUT);
-            countersReadNanos = Optional.of(nanoClock.getAsLong());
-            started = started(info);
-            findings = tracker.update(ring, ErrorCounts.parse(info));
+        if (!tracker.isCounterReadNeeded(ring) && !isDue(countersReadNanos, COUNTERS_PERIOD)) {
+            return new Answer(List.of(), Optional.of(tracker.reported()));
         }
-        List<ErrorTrace> logged =
-                Stream.concat(readAhead.stream(), readLog().stream()).toList();
-        readAhead = List.of();
-        List<MemoryError> errors = new ArrayList<>(directMemoryErrors(logged));
-        for (Finding finding : findings) {
-            errors.add(toMemoryError(finding, logged));
+        String info;
+        try {
+            info = jvm.run(COUNTERS, COMMAND_TIMEOUT);
+        } catch (IOException e) {
+            // Unlike the ring buffer, the counters wait for collections. The first ring buffer may have reported
+            // errors.
+            List<Finding> findings = tracker.preview(ring);
+            if (findings.isEmpty() || countersReadNanos.isEmpty()) {
+                throw e;
+            }
+            return new Answer(findings.stream().map(this::thrown).toList(), Optional.empty());
         }
-        loggedBefore = logged;
-        return errors;
-    }
-
-    /** The counters of all returned errors. A later probe of the same JVM can continue from them. */
-    ErrorCounts reported() {
-        return tracker.reported();
+        countersReadNanos = Optional.of(nanoClock.getAsLong());
+        started = started(info);
+        List<Finding> findings = tracker.update(ring, ErrorCounts.parse(info));
+        return new Answer(findings.stream().map(this::thrown).toList(), Optional.of(tracker.reported()));
     }
 
     /** The start time of the JVM's own clock. The kernel's start time is only precise to a second. */
@@ -103,56 +102,24 @@ final class MemoryProbe {
                 : Optional.empty();
     }
 
-    private List<MemoryError> directMemoryErrors(List<ErrorTrace> logged) {
-        List<ErrorTrace> direct = logged.stream()
-                .filter(trace -> trace.kind() == MemoryErrorKind.DIRECT)
-                .toList();
-        if (direct.isEmpty()) {
-            return List.of();
-        }
-        Instant now = clock.instant();
-        Optional<ErrorSite> site = direct.get(direct.size() - 1).site();
-        return List.of(new MemoryError(MemoryErrorKind.DIRECT, direct.size(), now, now, site));
-    }
-
-    private MemoryError toMemoryError(Finding finding, List<ErrorTrace> logged) {
+    private Thrown thrown(Finding finding) {
         Instant now = clock.instant();
         Instant thrownAt = finding.newest()
                 .flatMap(entry -> started.map(start -> start.plusMillis(entry.uptimeMillis())))
                 .filter(time -> time.isBefore(now))
                 .orElse(now);
-        Optional<ErrorSite> site = loggedSite(finding.kind(), logged)
-                .or(() -> loggedSite(finding.kind(), loggedBefore))
-                .or(() -> finding.newest().flatMap(this::threadSite))
-                .or(() -> readLogAgain(finding.kind()));
-        return new MemoryError(finding.kind(), finding.count(), thrownAt, now, site);
+        return new Thrown(
+                finding.kind(), finding.count(), thrownAt, finding.newest().map(Entry::thread));
     }
 
-    private List<ErrorTrace> readLog() {
-        return ErrorTrace.in(log.map(LogFollower::lines).orElse(List.of()));
-    }
-
-    /** Reads the log once more: a thread that ends by an error prints its stack trace slightly later. */
-    private Optional<ErrorSite> readLogAgain(MemoryErrorKind kind) {
-        List<ErrorTrace> more = readLog();
-        readAhead = Stream.concat(readAhead.stream(), more.stream()).toList();
-        return loggedSite(kind, more);
-    }
-
-    private static Optional<ErrorSite> loggedSite(MemoryErrorKind kind, List<ErrorTrace> traces) {
-        return traces.stream()
-                .filter(trace -> trace.kind() == kind)
-                .flatMap(trace -> trace.site().stream())
-                .reduce((first, last) -> last);
-    }
-
-    private Optional<ErrorSite> threadSite(Entry entry) {
+    /** The frame of the application in which a thread is now. */
+    Optional<ErrorSite> threadSite(String thread) {
         if (!isDue(siteReadNanos, SITE_PERIOD)) {
             return Optional.empty();
         }
         siteReadNanos = Optional.of(nanoClock.getAsLong());
         try {
-            return ThreadDumpParser.site(jvm.run(THREADS, SITE_TIMEOUT), entry.thread());
+            return ThreadDumpParser.site(jvm.run(THREADS, SITE_TIMEOUT), thread);
         } catch (IOException e) {
             // The JVM may be unable to respond. The error is reported without its location.
             return Optional.empty();

@@ -1,103 +1,94 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
+import dev.muster.keeper.heap.GcOverhead;
+import dev.muster.keeper.incident.IncidentArchive;
+import dev.muster.keeper.jvm.JvmFiles;
+import dev.muster.keeper.jvm.JvmSearch;
+import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects OutOfMemoryError and StackOverflowError in another JVM, even if the program catches them.
- *
- * <p>No agent runs in that JVM. The watch polls it four times a second with a diagnostic command that does not stop its
- * threads. It can watch any HotSpot JVM of the same user, also one that the keeper did not start. A JVM with the
- * options {@link #jvmOptions} does not need a signal to open its attach socket. Each watch has its own thread, so a
- * hung JVM does not delay other watches. Thread-safe.
- *
- * <p>The alternatives fall short: {@code -Xlog:exceptions} writes 30,000 lines for one stack overflow, the flight
- * recorder misses errors that the JVM creates, {@code -XX:OnOutOfMemoryError} acts once and only for the heap, and an
- * agent slows every exception.
+ * Detects the memory errors of the JVM that a unit's process is or starts, even if the program catches them, or if the
+ * JVM hangs or ends. No agent runs in that JVM: the watch reads its performance counters and its log, and asks it with
+ * diagnostic commands. Each watch has its own thread, so a hung JVM delays nobody else. Thread-safe.
  */
 public final class MemoryWatch implements AutoCloseable {
-    /** Leaves most of the intended detection time of one second for the diagnostic command. */
-    private static final Duration PERIOD = Duration.ofMillis(250);
+    /** Leaves half of the intended detection time of one second for the commands and the stack trace. */
+    private static final long PERIOD_MILLIS = 500;
 
-    /** The polling interval after a refusal, which may be temporary while the JVM or its /tmp is being set up. */
-    private static final Duration REFUSED_PERIOD = Duration.ofSeconds(5);
+    /** A JVM that fails during its start may exist for only a tenth of a second. */
+    private static final long STARTING_PERIOD_MILLIS = 20;
 
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final long MAX_SEARCH_PERIOD_MILLIS = 5_000;
+
+    /** The pause between two searches is this fraction of the watch's age. */
+    private static final int WRAPPER_SEARCH_DIVISOR = 100;
+
+    private static final int OTHER_SEARCH_DIVISOR = 4;
+
+    /** A script that has shown no JVM for this time runs another program. */
+    private static final long START_MILLIS = 60_000;
+
     private static final long STACK_BYTES = 256 << 10;
     private static final Logger LOG = LoggerFactory.getLogger(MemoryWatch.class);
 
-    /** Receives the detected errors on the watch's thread. */
-    @FunctionalInterface
-    public interface Listener {
-        /** Receives errors of one kind. Errors of several kinds cause consecutive calls. */
-        void onMemoryError(MemoryError error);
-    }
-
-    /** The state of a watch. */
-    public enum State {
-        /** The JVM has not responded yet. */
-        STARTING,
-        /** The JVM responded to the last command. */
-        WATCHING,
-        /** The JVM exists but did not respond. Errors of this period are reported when it responds again. */
-        SILENT,
-        /** The JVM does not accept diagnostic commands, see {@link #reason}. The watch retries at a longer interval. */
-        REFUSED,
-        /** The process has ended, and so has the watch. */
-        GONE
-    }
-
-    private final AttachedJvm jvm;
-    private final MemoryProbe probe;
-    private final Listener listener;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final WatchedJvm.Context context;
+    private final Path log;
+    private final ErrorLedger ledger;
     private final Thread thread;
-    private volatile State state = State.STARTING;
-    private volatile String reason = "not checked yet";
-    private volatile ErrorCounts reported;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final AtomicInteger runningBundles = new AtomicInteger();
+    private volatile Optional<WatchedJvm> jvm = Optional.empty();
+    private volatile JvmSearch search = new JvmSearch(List.of(), false);
+    /** Whether the JVM has ended before the root, so that later output is not the JVM's. */
+    private volatile boolean outlived;
+    /** Whether the unit has failed by its JVM, which therefore was no mere helper. */
+    private volatile boolean failed;
 
-    private MemoryWatch(AttachedJvm jvm, MemoryProbe probe, ErrorCounts reported, Listener listener) {
-        this.jvm = jvm;
-        this.probe = probe;
-        this.reported = reported;
-        this.listener = listener;
+    private long nextSearch;
+
+    private MemoryWatch(WatchedJvm.Context context, Path log) {
+        this.context = context;
+        this.log = log;
+        this.ledger = context.ledger();
         this.thread =
-                new Thread(null, this::run, "memory-watch-" + jvm.process().pid(), STACK_BYTES);
+                new Thread(null, this::run, "memory-watch-" + context.root().pid(), STACK_BYTES);
         thread.setDaemon(true);
     }
 
     /**
      * Starts a watch.
      *
-     * @param processes finds processes of this host
-     * @param process the JVM, which may still be starting
-     * @param log the log file of the process, read from its present end. Without it, the watch does not detect errors
-     *     of direct buffers and finds the location of other errors less often
-     * @param reported the errors that are already known: {@link ErrorCounts#NONE} for a new JVM, or {@link #reported}
-     *     of an earlier watch. The first poll reports all further errors
+     * @param root the process of a unit: a JVM, a start script or another program. It may have ended
+     * @param log the file with the output of the process
+     * @param mark the point up to which errors are known
+     * @param early whether to report a heap that is nearly full before its first error
      * @param clock the clock for the times in reports
      */
     public static MemoryWatch start(
-            Processes processes,
-            ProcessId process,
-            Optional<Path> log,
-            ErrorCounts reported,
-            Listener listener,
-            InstantSource clock) {
-        AttachedJvm jvm = new AttachedJvm(processes, process);
-        MemoryProbe probe = new MemoryProbe(jvm, reported, log.map(LogFollower::new), clock, System::nanoTime);
-        MemoryWatch watch = new MemoryWatch(jvm, probe, reported, listener);
+            Processes processes, ProcessId root, Path log, WatchMark mark, boolean early, InstantSource clock) {
+        long origin = System.nanoTime();
+        LongSupplier millis = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - origin);
+        ErrorLedger ledger = new ErrorLedger(mark, clock, millis);
+        UnitOutput output = new UnitOutput(log, mark.log(), ledger);
+        MemoryWatch watch =
+                new MemoryWatch(new WatchedJvm.Context(processes, root, early, output, ledger, clock, millis), log);
         watch.thread.start();
         return watch;
     }
@@ -110,95 +101,190 @@ public final class MemoryWatch implements AutoCloseable {
         return List.of("-XX:+StartAttachListener");
     }
 
-    public State state() {
-        return state;
+    /** Returns and clears the errors since the previous observation. Does no I/O. */
+    public Observation poll() {
+        return ledger.take(this::facts, false);
     }
 
-    /** The reason why the watch does not detect errors; empty while it does. */
-    public String reason() {
-        return reason;
+    /** Like {@link #poll}, for a process that hangs. Reads log and counters now, and does not wait for the JVM. */
+    public Observation examineHang() {
+        if (currentHeap().isPresent()) {
+            examine(LoggedError::explainsHang, "in the log of a JVM that hangs");
+        }
+        return poll();
     }
 
-    /** The counters of all reported errors, for a later watch of the same process. */
-    public ErrorCounts reported() {
-        return reported;
+    /** Like {@link #examineHang}, after the root has ended. */
+    public Observation examineExit(Exit exit) {
+        boolean watched = jvm.isPresent();
+        if (!watched && !expectsJvm()) {
+            return poll();
+        }
+        boolean refused = exit.cause() != Exit.Cause.SIGNAL
+                && (outlived || jvm.filter(WatchedJvm::hasAnswered).isEmpty())
+                && context.output().endsWithRefusedSizes();
+        if (refused) {
+            failed = true;
+        } else {
+            examine(error -> error.explainsExit(exit, watched, age()), "in the log at the end of the process");
+        }
+        return ledger.take(this::facts, refused);
     }
 
     /**
-     * Ends the watch and deletes its temporary files. Waits for a running call of the listener, unless the listener
-     * itself calls this method.
+     * Collects a bundle and stores it. Blocks. A failure is only logged. Also works after {@link #close}, and after the
+     * end of the JVM.
+     *
+     * @return a text of at most 300 characters with the largest classes; empty if they are unknown
      */
+    public String storeBundle(MemoryErrorBundle bundle, IncidentArchive archive) {
+        runningBundles.incrementAndGet();
+        try {
+            return bundle.store(archive, context, jvm, log);
+        } catch (IOException | RuntimeException e) {
+            LOG.error("cannot store the diagnostics bundle of {}: {}", bundle.unit(), e.toString());
+            return "";
+        } finally {
+            runningBundles.decrementAndGet();
+        }
+    }
+
+    /** Ends the watch without waiting. Its thread closes the files. */
     @Override
     public void close() {
         closed.countDown();
         thread.interrupt();
-        if (Thread.currentThread() != thread) {
-            try {
-                thread.join(CLOSE_TIMEOUT.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+    }
+
+    private void examine(Predicate<LoggedError> rule, String source) {
+        Optional<JvmHeap> heap = currentHeap();
+        context.output().read(heap, false);
+        jvm.ifPresent(WatchedJvm::updateSizes);
+        Supplier<String> course = () -> jvm.map(found -> found.heap().summary()).orElse("");
+        ledger.reportConfirmed(Map.of(), course);
+        ledger.reportLogged(rule, source, course);
+        heap.flatMap(found -> found.overhead(GcOverhead.Limit.FAILED))
+                .ifPresent(overhead -> ledger.reportOverhead(overhead, course));
+        if (ledger.hasErrors()) {
+            failed = true;
         }
+    }
+
+    private JvmFacts facts() {
+        JvmFacts facts = jvm.filter(found -> failed || found.isProgram())
+                .map(WatchedJvm::facts)
+                .orElse(JvmFacts.NONE);
+        if (search.jvms().size() > 1
+                && facts.process().isPresent()
+                && facts.limitation().isEmpty()) {
+            return new JvmFacts(
+                    facts.process(),
+                    facts.options(),
+                    facts.sizes(),
+                    "only the oldest JVM of the script is watched; start the main JVM with exec");
+        }
+        return facts;
     }
 
     private void run() {
         try {
-            Duration pause = Duration.ZERO;
-            while (state != State.GONE && !closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
-                poll();
-                pause = state == State.REFUSED ? REFUSED_PERIOD : PERIOD;
+            long pause = 0;
+            while (!closed.await(pause, TimeUnit.MILLISECONDS)
+                    && context.processes().isAlive(context.root())) {
+                try {
+                    pause = step();
+                } catch (IOException | RuntimeException e) {
+                    LOG.warn(
+                            "cannot check process {} for memory errors",
+                            context.root().pid(),
+                            e);
+                    pause = MAX_SEARCH_PERIOD_MILLIS;
+                }
             }
+            // The files stay open for the examination of the exit.
+            closed.await();
         } catch (InterruptedException e) {
             LOG.debug("the watch is closed");
         } finally {
-            // Clears the interrupt flag, which would make the following file operations fail.
-            var unused = Thread.interrupted();
-            jvm.cleanUp();
+            release();
         }
     }
 
-    private void poll() {
-        try {
-            List<MemoryError> errors = probe.poll();
-            setState(State.WATCHING, "");
-            for (MemoryError error : errors) {
-                report(error);
+    /** Returns the pause until the next step. */
+    private long step() throws IOException, InterruptedException {
+        boolean isRoot =
+                jvm.filter(found -> found.process().equals(context.root())).isPresent();
+        if (!isRoot) {
+            followProcesses();
+        }
+        if (jvm.isPresent() && !outlived) {
+            WatchedJvm current = jvm.get();
+            // A JVM executes one command at a time, so it would seem silent during a heap dump.
+            current.inspect(runningBundles.get() == 0);
+            if (current.isStarting()) {
+                return STARTING_PERIOD_MILLIS;
             }
-            reported = probe.reported();
+            if (current.isProgram()) {
+                return PERIOD_MILLIS;
+            }
+        } else if (jvm.isPresent() || expectsJvm()) {
+            context.output().read(Optional.empty(), true);
+        }
+        return Math.max(STARTING_PERIOD_MILLIS, nextSearch - age());
+    }
+
+    private void followProcesses() throws IOException {
+        if (!outlived
+                && jvm.filter(found -> !context.processes().isAlive(found.process()))
+                        .isPresent()) {
+            context.output().read(currentHeap(), false);
+            outlived = true;
+        } else if (age() < nextSearch) {
+            return;
+        }
+        boolean justStarted = nextSearch > 0;
+        JvmSearch found = JvmSearch.below(context.processes(), context.root());
+        if (JvmFiles.isEnding(context.root())) {
+            return;
+        }
+        search = found;
+        long pause = age() / (found.otherProgram() ? OTHER_SEARCH_DIVISOR : WRAPPER_SEARCH_DIVISOR);
+        nextSearch = age() + Math.max(STARTING_PERIOD_MILLIS, Math.min(MAX_SEARCH_PERIOD_MILLIS, pause));
+        Optional<ProcessId> oldest = found.jvms().stream().findFirst();
+        if ((oldest.isPresent() || found.otherProgram()) && !oldest.equals(jvm.map(WatchedJvm::process))) {
+            if (jvm.isPresent()) {
+                jvm.get().close();
+            }
+            jvm = oldest.map(process -> new WatchedJvm(context, process, justStarted));
+            outlived = false;
+            if (oldest.isPresent()) {
+                context.output().follow(oldest.get());
+            }
+        }
+    }
+
+    private void release() {
+        // Clears the interrupt flag, which would make the following file operations fail.
+        var unused = Thread.interrupted();
+        try {
+            if (jvm.isPresent()) {
+                jvm.get().close();
+            }
+            context.output().close();
         } catch (IOException e) {
-            if (closed.getCount() > 0) {
-                handleFailure(e);
-            }
+            LOG.debug("cannot close the files of process {}", context.root().pid(), e);
         }
     }
 
-    private void handleFailure(IOException e) {
-        if (e instanceof AttachException unanswered) {
-            setState(
-                    switch (unanswered.kind()) {
-                        case GONE -> State.GONE;
-                        case SILENT -> state == State.STARTING ? State.STARTING : State.SILENT;
-                        case REFUSED -> State.REFUSED;
-                    },
-                    String.valueOf(e.getMessage()));
-        } else {
-            setState(State.REFUSED, "the JVM " + jvm.process().pid() + " does not answer: " + e);
-        }
+    private Optional<JvmHeap> currentHeap() {
+        return outlived ? Optional.empty() : jvm.map(WatchedJvm::heap);
     }
 
-    private void setState(State next, String newReason) {
-        if (next == State.REFUSED && state != next) {
-            LOG.warn("cannot detect memory errors: {}", newReason);
-        }
-        reason = newReason;
-        state = next;
+    private boolean expectsJvm() {
+        return !search.otherProgram() && age() < START_MILLIS;
     }
 
-    private void report(MemoryError error) {
-        try {
-            listener.onMemoryError(error);
-        } catch (RuntimeException e) {
-            LOG.error("cannot handle a memory error of {}: {}", jvm.process(), error, e);
-        }
+    private long age() {
+        return context.millis().getAsLong();
     }
 }

@@ -19,22 +19,19 @@ final class BundleWriter {
     /**
      * Writes the diagnostics bundle of a memory error on a worker thread.
      *
-     * @param log the log file of the process that had the error
      * @param newLog the log file of the second process, if there is one
      * @param then runs on the event loop afterwards, even if writing fails
      */
-    void write(MemoryIncident incident, Path log, Path newLog, Runnable then) {
+    void write(MemoryIncident incident, Path newLog, Runnable then) {
         MemoryErrorBundle bundle = new MemoryErrorBundle(
                 manifest.unit(),
                 incident.bundle(),
-                incident.process(),
-                log,
                 incident.serial() ? Optional.empty() : Optional.of(newLog),
                 manifest.toString(),
                 incident.facts());
         context.workers().execute(() -> {
             try {
-                bundle.store(context.archive(), context.processes(), context.clock());
+                incident.detected().watch().storeBundle(bundle, context.archive());
             } finally {
                 context.loop().execute(then);
             }

@@ -2,19 +2,16 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.memory.AttachedJvm;
 import dev.muster.keeper.memory.ErrorCounts;
 import dev.muster.keeper.memory.MemoryError;
 import dev.muster.keeper.memory.MemoryOption;
-import dev.muster.keeper.memory.MemorySizing;
 import dev.muster.keeper.memory.MemoryWatch;
+import dev.muster.keeper.memory.Observation;
+import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.ProcessId;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,20 +23,20 @@ import org.slf4j.LoggerFactory;
  */
 final class JvmMemoryMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JvmMemoryMonitor.class);
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(2);
 
     private final Manifest manifest;
     private final KeeperContext context;
     private final ErrorCounts initiallyReported;
     private final Consumer<DetectedError> listener;
     /** The reported errors of processes that the monitor may watch again. */
-    private final Map<ProcessId, ErrorCounts> reported = new HashMap<>();
+    private final Map<ProcessId, WatchMark> reported = new HashMap<>();
 
     private @Nullable MemoryWatch watch;
     private @Nullable ProcessId watched;
 
     /** A memory error, its process, and the memory sizes that the JVM reported. */
-    record DetectedError(ProcessId process, MemoryError error, Map<MemoryOption, Long> effectiveSizes) {}
+    record DetectedError(
+            ProcessId process, MemoryError error, Map<MemoryOption, Long> effectiveSizes, MemoryWatch watch) {}
 
     /**
      * Creates a monitor that does not watch any process yet.
@@ -57,22 +54,21 @@ final class JvmMemoryMonitor implements AutoCloseable {
 
     /** The reported errors of the watched process, for the unit's file. */
     ErrorCounts reported() {
-        MemoryWatch current = watch;
-        return current == null ? initiallyReported : current.reported();
+        WatchMark mark = reported.get(watched);
+        return mark == null ? initiallyReported : mark.counts();
     }
 
     /** Watches this process from now on. Does nothing if the monitor watches it already. */
     void watch(ProcessId process, Path log, boolean adopted) {
         if (process.equals(watched)) {
+            poll(process);
             return;
         }
         MemoryWatch previousWatch = watch;
         ProcessId previousProcess = watched;
         if (previousWatch != null && previousProcess != null) {
             reported.keySet().removeIf(each -> !context.processes().isAlive(each));
-            reported.put(previousProcess, previousWatch.reported());
-            // Closing waits for a running diagnostic command.
-            context.workers().execute(previousWatch::close);
+            previousWatch.close();
         }
         boolean firstAdopted = watched == null && adopted;
         watched = process;
@@ -81,9 +77,10 @@ final class JvmMemoryMonitor implements AutoCloseable {
             watch = MemoryWatch.start(
                     context.processes(),
                     process,
-                    Optional.of(log),
-                    reported.getOrDefault(process, firstAdopted ? initiallyReported : ErrorCounts.NONE),
-                    error -> errorDetected(process, error),
+                    log,
+                    reported.getOrDefault(
+                            process, WatchMark.adopted(firstAdopted ? initiallyReported : ErrorCounts.NONE, log)),
+                    false,
                     context.clock());
         }
     }
@@ -96,17 +93,16 @@ final class JvmMemoryMonitor implements AutoCloseable {
         }
     }
 
-    /** Called on the thread of the watch. */
-    private void errorDetected(ProcessId process, MemoryError error) {
-        LOG.warn("{}: {} in process {}", manifest.unit(), error, process.pid());
-        Map<MemoryOption, Long> effectiveSizes = Map.of();
-        try {
-            effectiveSizes = MemorySizing.parseFlags(
-                    new AttachedJvm(context.processes(), process).run("VM.flags -all", COMMAND_TIMEOUT));
-        } catch (IOException e) {
-            LOG.info("cannot read the memory sizes of process {}: {}", process.pid(), e.toString());
+    private void poll(ProcessId process) {
+        MemoryWatch current = watch;
+        if (current == null) {
+            return;
         }
-        DetectedError detected = new DetectedError(process, error, effectiveSizes);
-        context.loop().execute(() -> listener.accept(detected));
+        Observation seen = current.poll();
+        reported.put(process, seen.mark());
+        for (MemoryError error : seen.errors()) {
+            LOG.warn("{}: {} in process {}", manifest.unit(), error, process.pid());
+            listener.accept(new DetectedError(process, error, seen.jvm().sizes(), current));
+        }
     }
 }

@@ -192,7 +192,7 @@ final class MemoryRecovery implements AutoCloseable {
         state = idle(state.restarts() + 1);
         sizes.put(current.growth().option(), current.growth().toBytes());
         unit.save();
-        bundles.write(current, unit.logOf(current.process()), unit.log(), () -> {
+        bundles.write(current, unit.log(), () -> {
             if (unit.isServing()
                     && unit.process().filter(current.process()::equals).isPresent()) {
                 unit.restart();
@@ -255,7 +255,7 @@ final class MemoryRecovery implements AutoCloseable {
             case DRAIN_OLD -> LOG.info("{}: draining the old process", manifest.unit());
             case DIAGNOSE_OLD -> {
                 MemoryIncident current = currentIncident();
-                bundles.write(current, unit.logOf(current.process()), unit.log(), () -> {
+                bundles.write(current, unit.log(), () -> {
                     if (current.equals(incident)) {
                         handle(Event.of(EventType.BUNDLE_DONE));
                     }

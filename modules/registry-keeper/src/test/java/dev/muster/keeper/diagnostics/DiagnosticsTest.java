@@ -2,13 +2,14 @@
 package dev.muster.keeper.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.groups.Tuple.tuple;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.keeper.diagnostics.Part.Outcome;
-import dev.muster.keeper.memory.AttachedJvm;
+import dev.muster.keeper.jvm.AttachedJvm;
 import dev.muster.keeper.memory.ChildJvm;
 import dev.muster.keeper.process.Processes;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class DiagnosticsTest {
                     true,
                     Optional.of(child.log()),
                     Optional.of(newLog),
-                    Optional.of("argv: [java]\n"),
+                    Map.of("manifest.txt", "argv: [java]\n"),
                     Map.of("kind", "HEAP"));
             List<Part> parts = diagnostics.collect(folder, target, PLENTY);
             assertThat(parts)
@@ -245,12 +246,27 @@ final class DiagnosticsTest {
     }
 
     @Test
+    void linkInPlaceOfATransferredDumpIsNotFollowed() throws IOException {
+        Path other = Files.writeString(temporary.resolve("other"), "private");
+        List<Path> asked = new ArrayList<>();
+        assertThatThrownBy(() -> HeapDumpTransfer.transfer(
+                        Files.getOwner(other),
+                        folder.resolve("dump"),
+                        1000,
+                        path -> asked.add(Files.createSymbolicLink(path, other))))
+                .hasMessageContaining("not a regular file");
+        assertThat(names()).isEmpty();
+        assertThat(asked.get(0).getParent().getParent()).doesNotExist();
+        assertThat(other).hasContent("private");
+    }
+
+    @Test
     void unknownHeapIsNotDumped() {
         assertThat(UsedHeap.bytes("Epsilon Heap")).isEmpty();
     }
 
     private static DiagnosedProcess target(long pid, JvmConsole console, Optional<Path> log) {
-        return new DiagnosedProcess(pid, console, true, log, Optional.empty(), Optional.empty(), Map.of());
+        return new DiagnosedProcess(pid, console, true, log, Optional.empty(), Map.of(), Map.of());
     }
 
     private static Map<String, Outcome> outcomes(List<Part> parts) {

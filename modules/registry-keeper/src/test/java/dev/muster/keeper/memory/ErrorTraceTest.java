@@ -3,7 +3,7 @@ package dev.muster.keeper.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -18,16 +18,18 @@ final class ErrorTraceTest {
 
     @Test
     void traceNamesTheFirstMethodOfTheProgram() {
-        List<String> log = """
+        String log = """
                 2026-03-01 12:00:00 ERROR request failed: java.lang.OutOfMemoryError: Java heap space
                 \tat java.base/java.util.Arrays.copyOf(Arrays.java:3512)
                 \tat app//com.example.orders.Basket.add(Basket.java:41)
                 \tat com.example.orders.Service.handle(Service.java:12)
-                """.lines().toList();
+                """;
         assertThat(ErrorTrace.in(log))
                 .containsExactly(new ErrorTrace(
                         MemoryErrorKind.HEAP,
-                        Optional.of(new ErrorSite("com.example.orders.Basket", "add", ErrorSite.Source.TRACE))));
+                        Optional.of(new ErrorSite("com.example.orders.Basket", "add", ErrorSite.Source.TRACE)),
+                        ErrorTrace.Form.PRINTED,
+                        0));
     }
 
     @Test
@@ -79,24 +81,43 @@ final class ErrorTraceTest {
     }
 
     @Test
-    void followedLogIsReadFromItsEndOnAndAgainAfterItWasCut() throws Exception {
-        Path log = Files.writeString(folder.resolve("log"), "old\n");
-        LogFollower follower = new LogFollower(log);
-        assertThat(follower.lines()).isEmpty();
-        Files.writeString(log, "new\n", StandardOpenOption.APPEND);
-        assertThat(follower.lines()).containsExactly("new");
-        assertThat(follower.lines()).isEmpty();
-        Files.writeString(log, "cut\n");
-        assertThat(follower.lines()).containsExactly("cut");
-        Files.delete(log);
-        assertThat(follower.lines()).isEmpty();
-        Files.writeString(log, "x".repeat(1 << 20) + "\nend\n", StandardCharsets.UTF_8);
-        List<String> flood = follower.lines();
-        assertThat(flood).last().isEqualTo("end");
-        assertThat(flood.get(0)).hasSizeLessThanOrEqualTo(256 << 10);
+    void rootCauseNamesTheApplicationInTextAndInJson() {
+        String log = """
+                jakarta.servlet.ServletException: Handler dispatch failed: java.lang.OutOfMemoryError: Java heap space
+                \tat com.example.Filter.pass(Filter.java:1) ~[!/:1]
+                Caused by: java.lang.OutOfMemoryError: Java heap space
+                \tat com.fasterxml.jackson.core.Buffer.grow(Buffer.java:2) ~[jackson.jar!/:2]
+                \tat com.example.Orders$$SpringCGLIB$$0.list(<generated>) ~[!/:1]
+                \tat com.example.Orders.list(Orders.java:3) ~[orders.jar:1]
+                """;
+        String json = "{\"stack_trace\":\"" + log.replace("\n", "\\n").replace("\t", "\\t") + "\"}";
+        assertThat(List.of(site(log), site(json))).containsOnly("com.example.Orders.list");
+        assertThat(site("java.lang.StackOverflowError\n\tat ch.qos.Log.add(Log.java:1)"))
+                .startsWith("ch.qos.Log.add (a guess");
+    }
+
+    @Test
+    void errorIsReadOnceAcrossPartialWritesRotationAndTruncation() throws IOException {
+        String error = "java.lang.StackOverflowError\n\tat a.B.c(B.java:1)\n";
+        Path log = Files.writeString(folder.resolve("log"), "x".repeat((1 << 20) + 500) + "\n" + error);
+        try (LogFollower follower = new LogFollower(log, LogPosition.END)) {
+            Files.writeString(log, error.substring(0, 35), StandardOpenOption.APPEND);
+            assertThat(follower.read(true)).isEmpty();
+            Files.writeString(log, error.substring(35), StandardOpenOption.APPEND);
+            assertThat(follower.read(true)).singleElement().matches(ErrorTrace::namesApplication);
+            Files.writeString(log, Files.readString(log).substring(1 << 20) + error);
+            assertThat(follower.read(true)).hasSize(1);
+            Files.writeString(log, error + "longer than before\n".repeat(100));
+            assertThat(follower.read(true)).hasSize(1);
+            assertThat(follower.read(false)).isEmpty();
+        }
+    }
+
+    private static String site(String log) {
+        return ErrorTrace.bestSite(ErrorTrace.in(log).stream()).orElseThrow().describe();
     }
 
     private static Optional<MemoryErrorKind> kind(String line) {
-        return ErrorTrace.in(List.of(line)).stream().map(ErrorTrace::kind).findFirst();
+        return ErrorTrace.in(line).stream().map(ErrorTrace::kind).findFirst();
     }
 }

@@ -2,6 +2,10 @@
 package dev.muster.keeper.memory;
 
 import dev.muster.keeper.edge.TemplateParser;
+import dev.muster.keeper.heap.ClassHistogram;
+import dev.muster.keeper.heap.HeapSample;
+import dev.muster.keeper.jvm.PerfData;
+import dev.muster.keeper.jvm.PerfDataTest;
 import dev.muster.keeper.manifest.ManifestParser;
 import dev.muster.support.fuzz.Fuzz;
 import dev.muster.support.fuzz.FuzzTarget;
@@ -22,9 +26,7 @@ final class KeeperFuzzTest implements FuzzTarget {
     @Override
     public List<Parser> parsers() {
         return List.of(
-                Parser.ofText(
-                                "log",
-                                text -> !ErrorTrace.in(text.lines().toList()).isEmpty())
+                Parser.ofText("log", text -> !ErrorTrace.in(text).isEmpty())
                         .upTo(OUTPUT_BYTES)
                         .samples("""
                                 Exception in thread "main" java.lang.OutOfMemoryError: Metaspace
@@ -57,6 +59,18 @@ final class KeeperFuzzTest implements FuzzTarget {
                                 \tat java.lang.Thread.sleep0(java.base@25/Native Method)
                                 \tat com.example.Main.wait(Main.java:3)
                                 """),
+                Parser.ofBytes("counters", bytes -> {
+                            PerfData counters = new PerfData();
+                            return counters.update(bytes)
+                                    && !counters.print().isEmpty()
+                                    && HeapSample.of(0, counters.policy(), counters::number)
+                                            .isPresent();
+                        })
+                        .sample(PerfDataTest.file(64 << 20))
+                        .rounds(1000),
+                Parser.ofText("histogram", text -> ClassHistogram.parse(text).isPresent())
+                        .upTo(OUTPUT_BYTES)
+                        .samples("   1:   32606   26343280  [[B (java.base@17)\n   2:  1  40  a.SoftEntry\n"),
                 ManifestParser.create(),
                 TemplateParser.create());
     }

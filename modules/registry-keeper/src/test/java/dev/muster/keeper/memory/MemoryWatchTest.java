@@ -8,8 +8,12 @@ import static dev.muster.keeper.memory.MemoryErrorKind.METASPACE;
 import static dev.muster.keeper.memory.MemoryErrorKind.STACK;
 import static dev.muster.keeper.memory.MemoryErrorKind.THREADS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.Gson;
+import dev.muster.keeper.jvm.AttachedJvm;
+import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
 import java.io.IOException;
@@ -18,6 +22,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -25,9 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,7 +52,7 @@ final class MemoryWatchTest {
     @TempDir
     Path folder;
 
-    private final List<MemoryError> errors = new CopyOnWriteArrayList<>();
+    private final List<MemoryError> errors = new ArrayList<>();
 
     static List<Path> jdks() {
         return ChildJvm.jdks();
@@ -59,20 +62,20 @@ final class MemoryWatchTest {
     @MethodSource("jdks")
     void eachKindOfErrorIsSeenThoughTheProgramHidesIt(Path jdk) {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
+                MemoryWatch watch = watch(child, WatchMark.NONE)) {
             for (var request : Map.of("oom", HEAP, "soe", STACK, "threads", THREADS, "array", ARRAY_SIZE)
                     .entrySet()) {
                 assertThat(child.get("/" + request.getKey() + "?caught=true")
                                 .join()
                                 .statusCode())
                         .isEqualTo(200);
-                awaitOne(request.getValue());
+                awaitOne(watch, request.getValue());
                 errors.clear();
             }
             child.get("/metaspace?caught=true").join();
-            awaitOne(METASPACE);
-            assertThat(watch.state()).isEqualTo(MemoryWatch.State.WATCHING);
-            assertThat(watch.reported()).isEqualTo(new ErrorCounts(3, 1, 0, 1));
+            awaitOne(watch, METASPACE);
+            assertThat(watch.poll().jvm().limitation()).isEmpty();
+            assertThat(watch.poll().mark().counts()).isEqualTo(new ErrorCounts(3, 1, 0, 1));
         }
     }
 
@@ -81,11 +84,11 @@ final class MemoryWatchTest {
     @MethodSource("jdks")
     void errorsThatEndTheirThreadAreSeenWithClassAndMethod(Path jdk) {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
+                MemoryWatch watch = watch(child, WatchMark.NONE)) {
             for (var request :
                     Map.of("soe", STACK, "oom", HEAP, "direct", DIRECT).entrySet()) {
                 var unused = child.get("/" + request.getKey());
-                MemoryError error = awaitOne(request.getValue());
+                MemoryError error = awaitOne(watch, request.getValue());
                 String method = Map.of("soe", "overflowStack", "oom", "fillHeap", "direct", "fillDirectMemory")
                         .get(request.getKey());
                 assertThat(error.site())
@@ -93,7 +96,7 @@ final class MemoryWatchTest {
                 assertThat(error.thrownAt()).isBeforeOrEqualTo(error.seenAt());
                 errors.clear();
             }
-            assertThat(watch.reported()).isEqualTo(new ErrorCounts(1, 0, 0, 1));
+            assertThat(watch.poll().mark().counts()).isEqualTo(new ErrorCounts(1, 0, 0, 1));
         }
     }
 
@@ -102,25 +105,30 @@ final class MemoryWatchTest {
     @MethodSource("jdks")
     void fullMetaspaceIsRecognizedAsTheFirstErrorOfAJvm(Path jdk) {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
+                MemoryWatch watch = watch(child, WatchMark.NONE)) {
             // Loads the classes for a response while there is room for them.
             child.get("/ping").join();
-            awaitState(watch, MemoryWatch.State.WATCHING);
+            awaitAnswer(watch);
             child.get("/metaspace?caught=true").join();
-            awaitOne(METASPACE);
+            awaitOne(watch, METASPACE);
         }
     }
 
     @Tag("long")
     @Test
-    void healthyJvmIsReportedForNothing() {
+    void errorOfAnotherProcessInTheLogIsNotReported() throws IOException {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
-            awaitState(watch, MemoryWatch.State.WATCHING);
-            child.get("/ping").join();
+                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+            Files.writeString(
+                    child.log(),
+                    "java.lang.OutOfMemoryError: Metaspace\n\tat a.B.c(B.java:1)\n",
+                    StandardOpenOption.APPEND);
+            child.get("/array?caught=true").join();
+            awaitOne(watch, ARRAY_SIZE);
+            errors.clear();
             child.get("/soe?caught=true").join();
-            awaitOne(STACK);
-            assertThat(errors).hasSize(1);
+            awaitOne(watch, STACK);
+            assertThat(watch.examineHang().errors()).isEmpty();
         }
     }
 
@@ -129,10 +137,10 @@ final class MemoryWatchTest {
     @MethodSource("jdks")
     void jvmThatWasStartedWithoutOurOptionsIsWatchedAndNothingIsLeftBehind(Path jdk) throws IOException {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.SMALL)) {
-            try (MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
-                awaitState(watch, MemoryWatch.State.WATCHING);
+            try (MemoryWatch watch = watch(child, WatchMark.NONE)) {
+                awaitAnswer(watch);
                 child.get("/soe?caught=true").join();
-                awaitOne(STACK);
+                awaitOne(watch, STACK);
             }
             assertThat(Path.of("/tmp/.attach_pid" + child.process().pid())).doesNotExist();
             assertThat(Files.readString(child.log())).doesNotContain("Full thread dump");
@@ -144,17 +152,15 @@ final class MemoryWatchTest {
     void whatHappenedWhileNobodyWatchedIsReportedOnceToTheNextWatch() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED)) {
             child.get("/soe?caught=true").join();
-            ErrorCounts reported;
-            try (MemoryWatch first = watch(child, ErrorCounts.NONE)) {
-                awaitOne(STACK);
-                await().atMost(TIMEOUT).until(() -> first.reported().stack() == 1);
-                reported = first.reported();
+            WatchMark reported;
+            try (MemoryWatch first = watch(child, WatchMark.NONE)) {
+                awaitOne(first, STACK);
+                reported = new Gson().fromJson(new Gson().toJson(first.poll().mark()), WatchMark.class);
             }
             errors.clear();
             child.get("/oom?caught=true").join();
             try (MemoryWatch second = watch(child, reported)) {
-                awaitOne(HEAP);
-                await().atMost(TIMEOUT).until(() -> second.reported().heap() == 1);
+                awaitOne(second, HEAP);
                 assertThat(errors).extracting(MemoryError::kind).containsExactly(HEAP);
             }
         }
@@ -164,26 +170,29 @@ final class MemoryWatchTest {
     @Test
     void stoppedJvmHoldsUpNobodyAndIsSeenAgainWhenItGoesOn() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
-            awaitState(watch, MemoryWatch.State.WATCHING);
+                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+            awaitAnswer(watch);
             child.signal("STOP");
-            awaitState(watch, MemoryWatch.State.SILENT);
-            assertThat(watch.reason()).contains("did not answer in time");
+            assertThat(watch.examineHang().errors()).isEmpty();
             child.signal("CONT");
-            awaitState(watch, MemoryWatch.State.WATCHING);
+            awaitAnswer(watch);
             child.get("/soe?caught=true").join();
-            awaitOne(STACK);
+            awaitOne(watch, STACK);
         }
     }
 
     @Tag("long")
     @Test
-    void endOfTheProcessEndsTheWatch() {
+    void killedJvmHasNoErrorAndKeepsItsFacts() {
         try (ChildJvm child = ChildJvm.start(jdks().get(0), folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
-            awaitState(watch, MemoryWatch.State.WATCHING);
+                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+            awaitAnswer(watch);
             child.signal("KILL");
-            awaitState(watch, MemoryWatch.State.GONE);
+            await().until(() -> !child.isAlive());
+            Observation end = watch.examineExit(Exit.ofChild(137, false));
+            assertThat(end.errors()).isEmpty();
+            assertThat(end.jvm().options().orElseThrow()).containsSequence(ChildJvm.WATCHED);
+            assertThat(end.jvm().sizes()).containsEntry(MemoryOption.HEAP, 48L << 20);
         }
     }
 
@@ -202,16 +211,8 @@ final class MemoryWatchTest {
                 Files.setPosixFilePermissions(left, PosixFilePermissions.fromString("rw-------"));
             }
             ProcessId process = new Processes().find(other.pid()).orElseThrow();
-            try (MemoryWatch watch = MemoryWatch.start(
-                    new Processes(),
-                    process,
-                    Optional.empty(),
-                    ErrorCounts.NONE,
-                    errors::add,
-                    InstantSource.system())) {
-                awaitState(watch, MemoryWatch.State.REFUSED);
-                assertThat(watch.reason()).contains("is not a HotSpot JVM");
-            }
+            assertThatThrownBy(() -> new AttachedJvm(new Processes(), process).run("VM.version", TIMEOUT))
+                    .hasMessageContaining("is not a HotSpot JVM");
             assertThat(other.isAlive()).isTrue();
         } finally {
             other.destroyForcibly();
@@ -227,10 +228,8 @@ final class MemoryWatchTest {
                     child.process().boot(),
                     child.process().pid(),
                     child.process().startTicks() - 1);
-            try (MemoryWatch watch = MemoryWatch.start(
-                    new Processes(), older, Optional.empty(), ErrorCounts.NONE, errors::add, InstantSource.system())) {
-                awaitState(watch, MemoryWatch.State.GONE);
-            }
+            assertThatThrownBy(() -> new AttachedJvm(new Processes(), older).run("VM.version", TIMEOUT))
+                    .hasMessageContaining("has ended");
         }
     }
 
@@ -243,8 +242,8 @@ final class MemoryWatchTest {
     @MethodSource("jdksOfTrials")
     void timesFromTheErrorToItsReport(Path jdk) throws IOException {
         try (ChildJvm child = ChildJvm.start(jdk, folder, ChildJvm.WATCHED);
-                MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
-            awaitState(watch, MemoryWatch.State.WATCHING);
+                MemoryWatch watch = watch(child, WatchMark.NONE)) {
+            awaitAnswer(watch);
             Map<String, MemoryErrorKind> requests =
                     new TreeMap<>(Map.of("oom", HEAP, "soe", STACK, "metaspace", METASPACE, "direct", DIRECT));
             for (var request : requests.entrySet()) {
@@ -256,7 +255,7 @@ final class MemoryWatchTest {
                     for (int i = 0; i < TRIALS; i++) {
                         errors.clear();
                         var unused = child.get("/" + request.getKey() + caught);
-                        MemoryError error = awaitOne(request.getValue());
+                        MemoryError error = awaitOne(watch, request.getValue());
                         millis.add(Duration.between(error.thrownAt(), error.seenAt())
                                 .toMillis());
                     }
@@ -277,10 +276,10 @@ final class MemoryWatchTest {
             options.add(collector);
             errors.clear();
             try (ChildJvm child = ChildJvm.start(jdk, folder, options);
-                    MemoryWatch watch = watch(child, ErrorCounts.NONE)) {
-                awaitState(watch, MemoryWatch.State.WATCHING);
+                    MemoryWatch watch = watch(child, WatchMark.NONE)) {
+                awaitAnswer(watch);
                 var unused = child.get("/oom-forever");
-                await().atMost(TIMEOUT.multipliedBy(5)).until(() -> errors.size() >= reports);
+                await().atMost(TIMEOUT.multipliedBy(5)).until(() -> collect(watch) >= reports);
                 List<Long> millis = errors.stream()
                         .map(error -> Duration.between(error.thrownAt(), error.seenAt())
                                 .toMillis())
@@ -340,24 +339,25 @@ final class MemoryWatchTest {
         assertThat(sorted[sorted.length - 1]).isLessThan(TIMEOUT.toMillis());
     }
 
-    private MemoryWatch watch(ChildJvm child, ErrorCounts reported) {
+    private MemoryWatch watch(ChildJvm child, WatchMark reported) {
         return MemoryWatch.start(
-                new Processes(),
-                child.process(),
-                Optional.of(child.log()),
-                reported,
-                errors::add,
-                InstantSource.system());
+                new Processes(), child.process(), child.log(), reported, false, InstantSource.system());
     }
 
-    private MemoryError awaitOne(MemoryErrorKind kind) {
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> !errors.isEmpty());
+    private MemoryError awaitOne(MemoryWatch watch, MemoryErrorKind kind) {
+        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> collect(watch) > 0);
         assertThat(errors).extracting(MemoryError::kind).containsExactly(kind);
-        assertThat(errors.get(0).count()).isEqualTo(1);
+
         return errors.get(0);
     }
 
-    private static void awaitState(MemoryWatch watch, MemoryWatch.State state) {
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> watch.state() == state);
+    private int collect(MemoryWatch watch) {
+        errors.addAll(watch.poll().errors());
+        return errors.size();
+    }
+
+    /** Only the JVM can tell the size of its class space. */
+    static void awaitAnswer(MemoryWatch watch) {
+        await().atMost(TIMEOUT).until(() -> watch.poll().jvm().sizes().containsKey(MemoryOption.CLASS_SPACE));
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper.memory;
+package dev.muster.keeper.jvm;
 
 import java.io.IOException;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper.memory;
+package dev.muster.keeper.jvm;
 
-import dev.muster.keeper.memory.AttachException.Kind;
+import dev.muster.keeper.jvm.AttachException.Kind;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
 import java.io.ByteArrayOutputStream;
@@ -34,14 +34,22 @@ public final class AttachedJvm {
 
     private static final int BUFFER_BYTES = 16 << 10;
     private static final int MAX_CODE_CHARS = 11;
+    private static final long WAIT_MILLIS = 500;
     private static final long SOCKET_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Processes processes;
     private final ProcessId process;
     private final AttachSocket socket;
+    private final Runnable whileWaiting;
 
     /** Does not connect to the JVM yet. */
     public AttachedJvm(Processes processes, ProcessId process) {
+        this(processes, process, () -> {});
+    }
+
+    /** Runs {@code whileWaiting} on the thread of a command, twice a second while the JVM does not answer. */
+    public AttachedJvm(Processes processes, ProcessId process, Runnable whileWaiting) {
+        this.whileWaiting = whileWaiting;
         this.processes = processes;
         this.process = process;
         this.socket = new AttachSocket(processes, process);
@@ -49,6 +57,11 @@ public final class AttachedJvm {
 
     public ProcessId process() {
         return process;
+    }
+
+    /** Whether the attach socket exists, so that a command needs no signal. */
+    public boolean hasSocket() {
+        return socket.exists();
     }
 
     /**
@@ -191,7 +204,10 @@ public final class AttachedJvm {
     private void await(Selector selector, long deadline) throws IOException {
         checkDeadline(deadline);
         selector.selectedKeys().clear();
-        selector.select(Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
+        long remaining = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+        if (selector.select(Math.max(1, Math.min(WAIT_MILLIS, remaining))) == 0) {
+            whileWaiting.run();
+        }
     }
 
     private void checkDeadline(long deadline) throws AttachException {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package dev.muster.keeper.memory;
+package dev.muster.keeper.jvm;
 
-import dev.muster.keeper.memory.AttachException.Kind;
+import dev.muster.keeper.jvm.AttachException.Kind;
 import dev.muster.keeper.process.KillCommand;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The socket on which a HotSpot JVM accepts diagnostic commands.
  *
- * <p>A JVM opens the socket at its start if it has the options {@link MemoryWatch#jvmOptions}. Otherwise it opens the
+ * <p>A JVM opens the socket at its start if it has the option {@code StartAttachListener}. Otherwise it opens the
  * socket when it receives SIGQUIT while a trigger file exists. SIGQUIT terminates a process that does not handle the
  * signal. It is therefore only sent to a process that has mapped the JVM's library, has a handler for the signal, and
  * has a minimum age. Not thread-safe.
@@ -31,7 +31,6 @@ final class AttachSocket {
     /** The limit for repeated signals. A JVM without the attach mechanism prints a thread dump for each of them. */
     private static final int MAX_SIGNALS = 3;
 
-    private static final long TICKS_PER_SECOND = 100;
     private static final int PERMISSIONS = 0777;
     private static final int OWNER_ONLY = 0600;
     private static final int SIGQUIT_BIT = 1 << 2;
@@ -72,6 +71,14 @@ final class AttachSocket {
         return socket;
     }
 
+    boolean exists() {
+        try {
+            return Files.exists(temporaryFile(".java_pid"), LinkOption.NOFOLLOW_LINKS);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /**
      * Asks the JVM to open its socket. The JVM needs a moment to do so.
      *
@@ -87,7 +94,7 @@ final class AttachSocket {
                     Kind.REFUSED,
                     "the JVM " + process.pid() + " opens no attach socket (expected: no -XX:+DisableAttachMechanism)");
         }
-        if (age().compareTo(MIN_PROCESS_AGE) < 0) {
+        if (JvmFiles.age(process).compareTo(MIN_PROCESS_AGE) < 0) {
             return false;
         }
         if (!isJvm()) {
@@ -158,12 +165,6 @@ final class AttachSocket {
 
     private int owner() throws IOException {
         return (Integer) Files.getAttribute(proc, "unix:uid");
-    }
-
-    private Duration age() throws IOException {
-        String uptime = Files.readString(Path.of("/proc/uptime"));
-        double seconds = Double.parseDouble(uptime.substring(0, uptime.indexOf(' ')));
-        return Duration.ofMillis((long) (seconds * 1000) - process.startTicks() * 1000 / TICKS_PER_SECOND);
     }
 
     private List<String> status(String key) throws IOException {

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.memory;
+
+import dev.muster.keeper.memory.ErrorTrace.Form;
+import dev.muster.keeper.process.Exit;
+import java.util.OptionalLong;
+
+/**
+ * An error in the log that the JVM has neither confirmed nor denied, with the rules for believing it. Immutable.
+ *
+ * @param millis the time at which it was read
+ * @param fullCollections the JVM's full collections shortly before; empty if they are unknown
+ */
+record LoggedError(ErrorTrace trace, long millis, OptionalLong fullCollections) {
+    private static final long EXIT_MILLIS = 10_000;
+    private static final Exit BY_OPTION = new Exit(Exit.Cause.EXIT, 3);
+
+    /** Whether it is an error of direct buffers, which no JVM counts. The JDK requests a collection before it. */
+    boolean provesDirectError() {
+        return trace.kind() == MemoryErrorKind.DIRECT
+                && (trace.form() != Form.MENTION || fullCollections.orElse(0) > 0);
+    }
+
+    /** Whether it counts for a JVM that may be healthy, but accepts no diagnostic commands. */
+    boolean countsWithoutAttach() {
+        return (trace.form() == Form.UNCAUGHT && !isRefuted()) || (trace.form() == Form.PRINTED && isSupported());
+    }
+
+    boolean explainsHang() {
+        return trace.form() == Form.MENTION ? isSupported() : !isRefuted();
+    }
+
+    /** Whether it explains an exit. {@code watched} says whether the JVM was seen running. */
+    boolean explainsExit(Exit exit, boolean watched, long nowMillis) {
+        boolean killed = exit.cause() == Exit.Cause.SIGNAL || exit.cause() == Exit.Cause.KERNEL_OOM;
+        boolean failed = exit.cause() == Exit.Cause.UNKNOWN ? watched : !killed && exit.code() != 0;
+        return nowMillis - millis <= EXIT_MILLIS
+                && switch (trace.form()) {
+                    case FATAL -> exit.equals(BY_OPTION) || !isRefuted();
+                    case UNCAUGHT -> !killed && !isRefuted();
+                    case PRINTED -> failed ? !isRefuted() : !killed && isSupported();
+                    case MENTION -> failed && isSupported();
+                };
+    }
+
+    /** A JVM attempts a full collection before it gives up an allocation. */
+    private boolean isRefuted() {
+        return trace.kind() == MemoryErrorKind.HEAP && fullCollections.orElse(1) == 0;
+    }
+
+    private boolean isSupported() {
+        return trace.kind() == MemoryErrorKind.HEAP && fullCollections.orElse(0) > 1;
+    }
+}

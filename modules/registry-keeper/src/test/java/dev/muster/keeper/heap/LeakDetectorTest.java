@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.heap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.function.DoubleUnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Simulates an hour of a G1 heap with one collection in eight seconds. Levels are functions of the second. */
+final class LeakDetectorTest {
+    private final LeakDetector detector = new LeakDetector();
+    private long max = 256 << 20;
+    private DoubleUnaryOperator garbage = second -> 0;
+    private DoubleUnaryOperator softReferences = second -> 500;
+    private int histograms;
+
+    @ParameterizedTest
+    @CsvSource({"120, 0.05", "120, 0.15", "120, 0.4", "600, 0.2", "3500, 0.2"})
+    void leakIsReportedTwentySecondsAhead(int seconds, double base) {
+        assertThat(firstReport(second -> base + (0.98 - base) * second / seconds)
+                        .orElseThrow())
+                .isBetween(seconds / 2, seconds - 20);
+        assertThat(histograms).isLessThan(16);
+    }
+
+    @Test
+    void busyHeapIsRarelyPausedAndNeverReported() {
+        Random random = new Random(1);
+        garbage = second -> random.nextDouble(0.2);
+        assertThat(firstReport(second -> Math.min(0.74, second / 100) + random.nextDouble(0.02)))
+                .isEmpty();
+        assertThat(histograms).isBetween(1, 20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0.66, 0.745})
+    void noiseAfterLoadingIsNoLeak(double first) {
+        assertThat(firstReport(second -> second < 4 ? first : second < 8 ? 0.76 : 0.78))
+                .isEmpty();
+    }
+
+    @Test
+    void largeSteadyCacheIsNotReported() {
+        assertThat(firstReport(second -> Math.min(0.92, second / 12))).isEmpty();
+        assertThat(histograms).isEqualTo(3);
+    }
+
+    @Test
+    void softCacheIsNotReportedEvenIfItRefillsItsEntries() {
+        softReferences = second -> 500 + 2 * Math.min(second, 120);
+        assertThat(firstReport(second -> 0.15 + (second % 120) * 0.007)).isEmpty();
+        assertThat(detector.limitation(sample(0, 0, 0))).contains("soft references");
+    }
+
+    @Test
+    void largeHeapIsPausedOnlyAfterAFullCollectionOfItsOwn() {
+        max = 8L << 30;
+        assertThat(detector.needsHistogram(sample(0, 0.5, 1))).isFalse();
+        assertThat(detector.needsHistogram(sample(1, 0.9, 1))).isFalse();
+        assertThat(detector.needsHistogram(sample(2, 0.9, 2))).isTrue();
+    }
+
+    @Test
+    void histogramCountsSoftReferencesButNoFillers() {
+        assertThat(ClassHistogram.parse("""
+                   1:  9  2097152  [[B (java.base@25)
+                   2:  9     9000  [Ljdk.internal.vm.FillerElement; (java.base@25)
+                   3:  5     2048  a.Cache$SoftEntry
+                   4:  7     1024  [La.Software;
+                """))
+                .contains(new ClassHistogram(
+                        2100224, 5, "largest classes: byte[][] 2 MB, a.Cache$SoftEntry 2 KB, a.Software[] 1 KB"));
+    }
+
+    private OptionalInt firstReport(DoubleUnaryOperator live) {
+        double level = 0;
+        for (int second = 0; second < 3600; second++) {
+            if (second % 8 == 0) {
+                level = live.applyAsDouble(second) + garbage.applyAsDouble(second);
+            }
+            if (detector.needsHistogram(sample(second, level, histograms))) {
+                level = live.applyAsDouble(second);
+                ClassHistogram histogram =
+                        new ClassHistogram((long) (level * max), (long) softReferences.applyAsDouble(second), "");
+                detector.measured(Optional.of(histogram), sample(second, level, ++histograms), 200);
+            }
+            if (detector.leak().isPresent()) {
+                return OptionalInt.of(second);
+            }
+        }
+        return OptionalInt.empty();
+    }
+
+    private HeapSample sample(int second, double level, int fullCollections) {
+        return new HeapSample(
+                second * 1000L, HeapSample.Collector.G1, max, (long) (level * max), false, fullCollections, 0);
+    }
+}
