@@ -61,10 +61,15 @@ public final class LockOrder {
         List<Stay> stays = new ArrayList<>();
         // The end of any other request may have cost the contender its place.
         long doubtUntil = Long.MIN_VALUE;
-        for (QueueCall call : calls) {
+        for (int i = 0; i < calls.size(); i++) {
+            QueueCall call = calls.get(i);
             long sent = call.span().from();
             long waitEnd = sent + call.maxWait().toNanos();
-            if (!call.refused() || call.span().until() - waitEnd > SOON.toNanos()) {
+            // A contender that has gone on can end the wait of a delayed request just when a timely one would have
+            // ended.
+            boolean isAbandoned = i + 1 < calls.size()
+                    && calls.get(i + 1).span().from() < call.span().until();
+            if (!call.refused() || isAbandoned || call.span().until() - waitEnd > SOON.toNanos()) {
                 doubtUntil = Math.max(doubtUntil, call.span().until());
                 continue;
             }

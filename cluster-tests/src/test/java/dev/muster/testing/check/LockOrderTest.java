@@ -47,6 +47,11 @@ final class LockOrderTest {
     }
 
     @Test
+    void requestThatItsContenderHasAbandonedProvesNothing() {
+        assertThat(check(CALM, refused(0, 9), WINNER, refused(8, 8))).isEmpty();
+    }
+
+    @Test
     void newLeaderMayChangeTheOrder() {
         Conditions newLeader =
                 new Conditions(CALM.working(), CALM.healthy(), Set.of(), List.of(), List.of(at(5)), List.of());
