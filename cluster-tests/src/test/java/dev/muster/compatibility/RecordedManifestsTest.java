@@ -35,6 +35,8 @@ final class RecordedManifestsTest {
         assertThat(withDefaults.units()).hasSize(1);
         assertThat(read(release, "minimal"))
                 .as("A minimal manifest means the same as one with the defaults of release %s.", release)
+                .usingRecursiveComparison()
+                .ignoringFields("units.source")
                 .isEqualTo(withDefaults);
     }
 

@@ -20,4 +20,4 @@ start: 30s
 drain: 5s
 grace: 3s
 restart: {backoff: 2s, most: 1m, budget: 3, window: 2m}
-memory: {growth: 20, cap: 1GiB, restarts: 2}
+memory: {growth: 20, cap: 1GiB, restarts: 2, early: false}

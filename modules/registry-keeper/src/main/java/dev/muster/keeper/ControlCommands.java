@@ -65,13 +65,16 @@ final class ControlCommands {
             case "restart" -> start(request, "is restarted", Unit::restart);
             case "pause" -> pause(request);
             case "resume" -> updateUnit(request, "is healed again", unit -> unit.pause(Instant.EPOCH));
+            case "reset-memory" ->
+                updateUnit(request, "gets its configured memory sizes at its next start", Unit::resetMemory);
             case "reload" -> reload(request);
             case "log" -> log(request);
             case "incidents" -> incidents(request);
             case "incident" -> incident(request);
             default ->
-                throw new IllegalArgumentException("do: " + command
-                        + " (expected: ps, start, stop, restart, pause, resume, reload, log, incidents, incident)");
+                throw new IllegalArgumentException(
+                        "do: " + command
+                                + " (expected: ps, start, stop, restart, pause, resume, reset-memory, reload, log, incidents, incident)");
         };
     }
 

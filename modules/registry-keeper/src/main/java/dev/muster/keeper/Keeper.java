@@ -2,26 +2,25 @@
 package dev.muster.keeper;
 
 import dev.muster.client.MusterClient;
+import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.host.DaemonThreads;
 import dev.muster.keeper.control.ControlSocket;
 import dev.muster.keeper.incident.ArchiveBounds;
-import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.incident.IncidentUploader;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
-import dev.muster.keeper.memory.Replacement.EventType;
 import dev.muster.keeper.probe.Prober;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.Signals;
 import dev.muster.keeper.registration.UnitRegistrations;
-import dev.muster.keeper.unit.IncidentType;
 import dev.muster.keeper.unit.KeeperContext;
 import dev.muster.keeper.unit.PortAllocator;
 import dev.muster.keeper.unit.SteadyClock;
+import dev.muster.keeper.unit.UnfinishedIncidents;
 import dev.muster.keeper.unit.Unit;
 import dev.muster.keeper.unit.UnitFile;
 import dev.muster.keeper.unit.UnitInstances;
@@ -48,7 +47,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +61,7 @@ import org.slf4j.LoggerFactory;
 final class Keeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Keeper.class);
     private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     private final ScheduledExecutorService loop =
@@ -85,7 +84,8 @@ final class Keeper implements AutoCloseable {
         }
         logs = new LogRotation(config.data());
         journal = IncidentJournal.open(config.data());
-        recordInterrupted();
+        Manifests manifests = Manifests.read(config.manifests(), config.host());
+        UnfinishedIncidents.settle(journal, config.data().resolve("units"));
         MusterClient client = config.endpoints().isEmpty() ? null : connect(config);
         uploader = client == null ? null : new IncidentUploader(journal, client);
         registry = client == null ? null : new RegistryWatch(client.cluster());
@@ -99,7 +99,6 @@ final class Keeper implements AutoCloseable {
                             1, KeeperRegistration.of(config), "", KeeperRegistration.REMEDY)));
         }
         KeeperContext context = context(config);
-        Manifests manifests = Manifests.read(config.manifests(), config.host());
         manifests.warnings().forEach(warning -> LOG.warn("{}", warning));
         Map<String, String> invalid = new TreeMap<>(manifests.problems());
         invalid.putAll(manifests.misnamed());
@@ -113,14 +112,8 @@ final class Keeper implements AutoCloseable {
             UnitFile.portsOf(config.data().resolve("units"), manifest.unit()).forEach(context.ports()::reserve);
         }
         KeeperContext.RegistryAccess registryAccess = registryAccess(registrations, client);
-        for (Manifest manifest : manifests.units()) {
-            try {
-                units.put(manifest.unit(), Unit.resume(manifest, context, registryAccess));
-            } catch (IOException e) {
-                LOG.error("the keeper does not supervise {}: {}", manifest.unit(), e.getMessage());
-                invalid.put(manifest.unit(), String.valueOf(e.getMessage()));
-            }
-        }
+        CompletableFuture.runAsync(() -> resumeUnits(manifests.units(), context, registryAccess, invalid), loop)
+                .join();
         ControlCommands commands = new ControlCommands(
                 units,
                 invalid,
@@ -146,7 +139,7 @@ final class Keeper implements AutoCloseable {
     @Override
     public void close() throws IOException {
         control.close();
-        loop.shutdownNow();
+        endLoop();
         units.values().forEach(Unit::close);
         workers.shutdown();
         prober.close();
@@ -163,6 +156,18 @@ final class Keeper implements AutoCloseable {
         // The client stays open. Closing it would end its session and deregister all units.
         journal.close();
         lock.close();
+    }
+
+    /** An interrupt would close the file that the loop writes. */
+    private void endLoop() {
+        loop.shutdown();
+        try {
+            if (!loop.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                loop.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void tick() {
@@ -186,17 +191,13 @@ final class Keeper implements AutoCloseable {
     /** Adds units that have a state file but no manifest, so that operators notice a deleted manifest. */
     private static void addUnitsWithoutManifest(Path folder, Set<String> defined, Map<String, String> invalid)
             throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name -> name.endsWith(UnitFile.ENDING))
-                    .map(name -> name.substring(0, name.length() - UnitFile.ENDING.length()))
-                    .filter(name -> !defined.contains(name) && !invalid.containsKey(name))
-                    .forEach(name -> invalid.put(
-                            name,
-                            "its manifest is missing, so its running process is not supervised (see "
-                                    + folder.resolve(name) + UnitFile.ENDING
-                                    + ", stop the process, then delete that file)"));
-        }
+        UnitFile.unitsIn(folder).stream()
+                .filter(name -> !defined.contains(name) && !invalid.containsKey(name))
+                .forEach(name -> invalid.put(
+                        name,
+                        "its manifest is missing, so its running process is not supervised (see "
+                                + folder.resolve(name) + UnitFile.ENDING
+                                + ", stop the process, then delete that file)"));
     }
 
     /** Passes the results of registrations to the units. */
@@ -220,28 +221,18 @@ final class Keeper implements AutoCloseable {
         }
     }
 
-    /** Records the outcome of restarts and replacements that the previous keeper announced but did not complete. */
-    private void recordInterrupted() throws IOException {
-        Map<String, Incident> open = new LinkedHashMap<>();
-        for (Incident incident : journal.newest(Integer.MAX_VALUE, each -> true)) {
-            Optional<IncidentType> type = IncidentType.of(incident.type());
-            if (type.filter(IncidentType::isBefore).isPresent()) {
-                open.put(incident.id(), incident);
-            } else if (type.filter(IncidentType::isOutcome).isPresent()) {
-                open.remove(incident.id());
+    private void resumeUnits(
+            List<Manifest> manifests,
+            KeeperContext context,
+            KeeperContext.RegistryAccess access,
+            Map<String, String> invalid) {
+        for (Manifest manifest : manifests) {
+            try {
+                units.put(manifest.unit(), Unit.resume(manifest, context, access));
+            } catch (IOException e) {
+                LOG.error("the keeper does not supervise {}: {}", manifest.unit(), e.getMessage());
+                invalid.put(manifest.unit(), String.valueOf(e.getMessage()));
             }
-        }
-        for (Incident incident : open.values()) {
-            journal.append(new Incident(
-                    0,
-                    incident.id(),
-                    System.currentTimeMillis(),
-                    IncidentType.INTERRUPTED.name(),
-                    incident.unit(),
-                    incident.namespace(),
-                    incident.service(),
-                    incident.instance(),
-                    "the keeper ended before the outcome was known"));
         }
     }
 
@@ -284,13 +275,15 @@ final class Keeper implements AutoCloseable {
             }
 
             @Override
-            public CompletableFuture<EventType> swap(String up, String draining) {
+            public boolean lacksOwnInstance(String namespace, String service, ServiceSnapshot list) {
+                return registrations != null && registrations.isMissingFrom(namespace, service, list);
+            }
+
+            @Override
+            public CompletableFuture<Boolean> swap(String up, String draining) {
                 return registrations == null
-                        ? CompletableFuture.completedFuture(EventType.REGISTRY_UPDATED)
-                        : registrations
-                                .swap(up, draining)
-                                .thenApply(applied ->
-                                        applied ? EventType.REGISTRY_UPDATED : EventType.REGISTRY_NOT_UPDATED);
+                        ? CompletableFuture.completedFuture(true)
+                        : registrations.swap(up, draining);
             }
         };
     }

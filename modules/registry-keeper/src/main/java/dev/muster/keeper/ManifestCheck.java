@@ -56,6 +56,7 @@ final class ManifestCheck {
             default -> {
                 valid.forEach(unit -> out.println(unit.unit() + ": good"));
                 printTable();
+                printReplacements();
             }
         }
         return problems.isEmpty() ? ExitCode.OK : ExitCode.INVALID;
@@ -93,6 +94,17 @@ final class ManifestCheck {
             }
             out.println(line.toString().stripTrailing());
         }
+    }
+
+    private void printReplacements() {
+        List<Manifest> replaceable = valid.stream()
+                .filter(unit -> unit.hasProcess() && unit.memory().restarts() > 0)
+                .toList();
+        if (!replaceable.isEmpty()) {
+            out.println();
+        }
+        replaceable.forEach(
+                unit -> out.println("a replacement of " + unit.unit() + " " + ManifestView.replacement(unit)));
     }
 
     /** Replaces control characters, which would break a line. */

@@ -10,6 +10,7 @@ import dev.muster.keeper.manifest.Manifest.Listing;
 import dev.muster.keeper.manifest.Manifest.Probe;
 import dev.muster.keeper.manifest.Manifest.Route;
 import dev.muster.keeper.manifest.Manifest.Target;
+import dev.muster.keeper.manifest.Overlap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,6 +40,14 @@ final class ManifestView {
                 Values.text(manifest.start()),
                 Values.text(manifest.drain()),
                 Values.text(manifest.grace()));
+    }
+
+    /** Says how the keeper replaces the process of a unit. */
+    static String replacement(Manifest manifest) {
+        return Overlap.obstacle(manifest)
+                        .map(obstacle -> "stops the process first, because " + obstacle)
+                        .orElse("overlaps with the old process")
+                + (manifest.replacesEarly() ? "; it begins when the heap of a JVM is nearly full" : "");
     }
 
     private static String endpoints(Listing listing) {
@@ -79,7 +88,9 @@ final class ManifestView {
         memory.addProperty("growth", manifest.memory().growthPercent());
         manifest.memory().capBytes().ifPresent(cap -> memory.addProperty("capBytes", cap));
         memory.addProperty("restarts", manifest.memory().restarts());
+        memory.addProperty("early", manifest.replacesEarly());
         json.add("memory", memory);
+        json.addProperty("overlap", Overlap.obstacle(manifest).isEmpty());
         JsonObject routes = new JsonObject();
         manifest.routes().forEach(route -> routes.add(route.name(), json(route)));
         json.add("routes", routes);

@@ -41,6 +41,16 @@ final class ArchitectureTest {
             .dependOnClassesThat(resideInAPackage("io.grpc.."));
 
     @ArchTest
+    static final ArchRule decisionsAreFreeOfIo = noClasses()
+            .that()
+            .haveNameMatching(
+                    ".*\\.(UnitStateMachine|UnitProcess(es)?|Replacement|RestartPolicy|MemoryHealing|GrownSizes)")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                    "java\\.(io|nio|net|util\\.concurrent)\\..*|.*\\.(KeeperContext|Processes|MemoryWatch|System|Logger)");
+
+    @ArchTest
     static final ArchRule packagesHaveNoCycles = PackageRules.haveNoCycles();
 
     @ArchTest

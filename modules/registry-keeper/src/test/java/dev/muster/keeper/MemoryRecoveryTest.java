@@ -4,6 +4,7 @@ package dev.muster.keeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.muster.keeper.disk.ChecksummedFile;
@@ -13,6 +14,7 @@ import dev.muster.keeper.memory.FaultyService;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.TestSignals;
 import dev.muster.support.FreePorts;
+import dev.muster.support.Seeds;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,13 +23,21 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests JVMs that run out of memory under a keeper, without a registry. */
 @Timeout(180)
@@ -36,7 +46,10 @@ final class MemoryRecoveryTest {
     private static final String BEFORE = "MEMORY_ERROR_WITH_RESTART_BEFORE";
     private static final String AFTER = "MEMORY_ERROR_WITH_RESTART_AFTER";
 
+    private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
+
     private TestHost host;
+    private String launcher = JAVA + ", -Xmx48m";
 
     @BeforeEach
     void host() throws IOException {
@@ -124,51 +137,116 @@ final class MemoryRecoveryTest {
 
     @Tag("long")
     @Test
-    void keeperKilledAfterTheSwapIsFollowedByOneThatKeepsTheNewProcessAndEndsTheOld() throws Exception {
-        unit("auto", 3, "10m");
+    void keeperThatIsKilledAtEachStepCompletesTheReplacement() throws Exception {
+        Random random = new Random(Seeds.of("test.seed"));
+        unit("auto", 3, "300ms");
         host.startProcess();
         long old = host.awaitReady("orders");
+        await().atMost(TestHost.TIMEOUT).until(() -> !sizes().isEmpty());
+        Path file = host.data().resolve("units/orders.state");
+        Set<String> killedAt = new HashSet<>(Set.of(step(file)));
         var unused = get("/oom?caught=true");
-        long next = host.awaitRestarted("orders", old);
-        assertThat(TestHost.isAlive(old)).isTrue();
-        host.killProcess();
-        host.startProcess();
 
-        assertThat(host.awaitReady("orders")).isEqualTo(next);
-        await().atMost(TestHost.TIMEOUT).until(() -> !TestHost.isAlive(old));
-        assertThat(get("/ping").join().statusCode()).isEqualTo(200);
+        boolean isRunning;
+        do {
+            // Each step changes the file. The interval decides how much of the step is executed.
+            await().atMost(TestHost.TIMEOUT)
+                    .pollInterval(Duration.ofMillis(1 + random.nextInt(20)))
+                    .until(() -> !killedAt.contains(step(file)));
+            host.killProcess();
+            killedAt.add(step(file));
+            isRunning = step(file).contains("replacement");
+            host.startProcess();
+        } while (isRunning);
+
+        long next = host.awaitReady("orders");
+        assertThat(killedAt).hasSizeGreaterThan(3);
+        assertThat(ProcessHandle.allProcesses().map(ProcessHandle::pid).filter(this::writesToALog))
+                .containsExactly(next);
+        assertThat(host.incidents("orders"))
+                .hasSize(2)
+                .last()
+                .asString()
+                .contains("OK: pid " + next + " serves with -Xmx56m, pid " + old);
+    }
+
+    /** The phases of the processes, and the parts of a replacement that the file has. */
+    private static String step(Path file) throws IOException {
+        return Pattern.compile("\"phase\":\"\\w+|\"(process|replacement|diagnosis|HEAP)\"")
+                .matcher(Files.readString(file))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.joining());
+    }
+
+    private boolean writesToALog(long pid) {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/" + pid + "/fd/1")).startsWith(host.data());
+        } catch (IOException endedOrForeign) {
+            return false;
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"KILL", "STOP"})
+    void successorStaysIfTheOldProcessEndsOrHangs(String signal) throws Exception {
+        long old = startUnreadySecondProcess();
+        long second = secondPid();
+
+        TestSignals.send(signal, old);
+        await().atMost(TestHost.TIMEOUT).until(() -> List.of("starting", "hung").contains(host.phase("orders")));
+        Files.createFile(host.manifests().resolve("door"));
+
+        assertThat(host.awaitRestarted("orders", old)).isEqualTo(second);
+        assertThat(flags(second)).contains("MaxHeapSize=" + (56L << 20));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmx96m", "-Xms96m -Xmx96m"})
+    void sizeThatTheOperatorWritesIntoAScriptWins(String options) throws Exception {
+        String text = "%s %s \"$@\"";
+        launcher = host.script("start", text.formatted(JAVA, "-Xmx48m")).toString();
+        unit("auto", 3, "0s");
+        host.start();
+        host.awaitReady("orders");
+        var unused = get("/oom?caught=true");
+        awaitIncident(AFTER);
+        await().atMost(TestHost.TIMEOUT).until(() -> sizes().equals("-Xmx56m grown"));
+
+        host.script("start", text.formatted(JAVA, options));
+        host.command("restart", "orders");
+
+        await().atMost(TestHost.TIMEOUT).until(() -> sizes().equals("-Xmx96m configured"));
+        host.awaitReady("orders");
         assertThat(host.incidents("orders")).hasSize(2);
-        assertThat(host.incidents("orders").get(1)).startsWith("INTERRUPTED");
     }
 
     @Tag("long")
     @Test
-    void keeperKilledBeforeTheSwapIsFollowedByOneThatKeepsTheOldProcessAndEndsTheNew() throws Exception {
-        long old = startUnreadySecondProcess();
-        long second = secondPid();
-        host.killProcess();
-        host.startProcess();
+    void jvmThatExitsAtItsErrorGetsALargerHeapUntilAReset() throws Exception {
+        launcher += ", '-XX:+ExitOnOutOfMemoryError'";
+        unit("auto", 3, "0s");
+        host.start();
+        host.awaitReady("orders");
+        var unused = get("/oom");
+        awaitIncident(AFTER);
+        long grown = host.awaitReady("orders");
+        assertThat(flags(grown)).contains("MaxHeapSize=" + (56L << 20));
 
-        await().atMost(TestHost.TIMEOUT).until(() -> !TestHost.isAlive(second));
-        await().atMost(TestHost.TIMEOUT).ignoreExceptions().until(() -> host.pid("orders") == old);
-        assertThat(TestHost.isAlive(old)).isTrue();
-        assertThat(secondPid()).isZero();
-        assertThat(host.incidents("orders")).hasSize(2);
-        assertThat(host.incidents("orders").get(1)).startsWith("INTERRUPTED");
+        host.command("reset-memory", "orders");
+        host.command("restart", "orders");
+
+        assertThat(flags(host.awaitRestarted("orders", grown))).contains("MaxHeapSize=" + (48L << 20));
     }
 
-    @Tag("long")
-    @Test
-    void processThatEndsBeforeItsSuccessorServesIsStartedAgainWithTheNewSize() throws Exception {
-        long old = startUnreadySecondProcess();
-        long second = secondPid();
-        TestSignals.send("KILL", old);
-        await().atMost(TestHost.TIMEOUT)
-                .until(() -> host.pid("orders") != old && host.pid("orders") != 0 && !TestHost.isAlive(second));
-
-        assertThat(host.pid("orders")).isNotEqualTo(second);
-        assertThat(flags(host.pid("orders"))).contains("MaxHeapSize=" + (56L << 20));
-        assertThat(host.incidents("orders")).anyMatch(line -> line.startsWith("INTERRUPTED"));
+    private String sizes() {
+        return host.status("orders").getAsJsonArray("sizes").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .map(size -> size.get("option").getAsString() + " "
+                        + size.get("origin").getAsString())
+                .collect(Collectors.joining(", "));
     }
 
     @Tag("long")
@@ -212,7 +290,7 @@ final class MemoryRecoveryTest {
     /** The unit is ready while a file exists. After the deletion of the file, no process becomes ready. */
     private long startUnreadySecondProcess() throws Exception {
         Path readyFile = Files.createFile(host.manifests().resolve("door"));
-        unit("auto", 3, "0s", "ready: {exec: [/bin/ls, " + readyFile + "], every: 50ms}");
+        unit("auto", 3, "0s", "ready: {exec: [/bin/sh, -c, 'ls " + readyFile + "', '${port.http}'], every: 50ms}");
         host.startProcess();
         long old = host.awaitReady("orders");
         Files.delete(readyFile);
@@ -248,8 +326,7 @@ final class MemoryRecoveryTest {
                 .toURI());
         host.unit(
                 "orders",
-                "argv: [" + Path.of(System.getProperty("java.home"), "bin", "java")
-                        + ", -Xmx48m, -XX:+UseSerialGC, -cp, '" + classes + "', " + FaultyService.class.getName()
+                "argv: [" + launcher + ", -XX:+UseSerialGC, -cp, '" + classes + "', " + FaultyService.class.getName()
                         + ", '${port.http}']",
                 "register: {service: orders, endpoints: {http: {host: 127.0.0.1, port: " + port + "}}}",
                 ready,

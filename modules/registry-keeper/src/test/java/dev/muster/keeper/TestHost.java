@@ -64,6 +64,12 @@ final class TestHost {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
+    /** Writes a shell script. */
+    Path script(String name, String text) throws IOException {
+        Path file = Files.writeString(manifests().resolve(name), "#!/bin/sh\n" + text + "\n");
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
     /** Starts a keeper in this process, without a registry if there are no endpoints. */
     void start(String... endpoints) throws Exception {
         keeper = Keeper.start(new KeeperConfig(
@@ -246,6 +252,12 @@ final class TestHost {
             // The keeper has ended already.
         }
         units.ifPresent(all -> all.forEach(unit -> {
+            if (unit.getAsJsonObject().has("second")) {
+                pids.add(unit.getAsJsonObject()
+                        .getAsJsonObject("second")
+                        .get("pid")
+                        .getAsLong());
+            }
             if (unit.getAsJsonObject().has("pid")) {
                 pids.add(unit.getAsJsonObject().get("pid").getAsLong());
             }

@@ -68,7 +68,8 @@ public final class KeeperCommand {
         JsonObject answer = socket().ps();
         List<JsonObject> units = UnitView.units(answer);
         Output output = context.output();
-        output.list(UnitView.COLUMNS, units, () -> answer);
+        output.list(output.isTable() ? UnitView.withMemory() : UnitView.COLUMNS, units, () -> answer);
+        units.stream().flatMap(UnitView::remarks).map(TerminalText::line).forEach(output::talk);
         if (units.isEmpty()) {
             output.talk("the keeper has no units: copy manifests into its folder and restart it");
         }
@@ -135,6 +136,15 @@ public final class KeeperCommand {
     @Command(name = "resume", header = "Ends a pause.")
     int resume(@Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit) {
         return print(unit, request("resume", unit));
+    }
+
+    @Command(
+            name = "reset-memory",
+            header = "Forgets the sizes that memory errors have raised.",
+            description = "The next start of the unit has its configured sizes, and each kind of error has its whole "
+                    + "budget again. The running process stays.")
+    int resetMemory(@Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit) {
+        return print(unit, request("reset-memory", unit));
     }
 
     @Command(name = "logs", header = "Prints the last lines of the log of a unit.")

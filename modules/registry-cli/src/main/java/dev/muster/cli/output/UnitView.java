@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** Formats the units of a keeper as table rows. The input is the JSON answer of the keeper. Stateless. */
@@ -25,6 +26,33 @@ public final class UnitView {
             .optionalText("NOTE", unit -> text(unit, "note"));
 
     private UnitView() {}
+
+    /** Returns the columns for people. Those for scripts never change. */
+    public static Columns<JsonObject> withMemory() {
+        return COLUMNS.optionalText(
+                "MEMORY",
+                unit -> unit.has("sizes")
+                        ? objects(unit, "sizes").stream()
+                                .map(size -> text(size, "option") + " (" + text(size, "origin") + ")")
+                                .collect(Collectors.joining(", "))
+                        : "");
+    }
+
+    /** Returns what is too long for a cell, one line each. */
+    public static Stream<String> remarks(JsonObject unit) {
+        JsonObject second = unit.getAsJsonObject("second");
+        return Stream.of(
+                        second == null
+                                ? ""
+                                : "its " + text(second, "role") + ", pid " + text(second, "pid") + ", is "
+                                        + text(second, "phase"),
+                        text(unit, "changed").equals("true")
+                                ? "its manifest has changes that apply at its next start; see 'muster keeper restart'"
+                                : "",
+                        text(unit, "unwatched"))
+                .filter(remark -> !remark.isEmpty())
+                .map(remark -> text(unit, "unit") + ": " + remark);
+    }
 
     /** Returns the units in an answer of the keeper. */
     public static List<JsonObject> units(JsonObject answer) {

@@ -103,7 +103,7 @@ final class KeeperCommandTest {
         assertThat(orders).containsExactly("{\"do\":\"stop\",\"unit\":\"orders\"}");
         assertThat(run.data()).isEqualTo("orders is stopped, and stays so\n");
         assertThat(run.exitCode()).isZero();
-        for (String verb : List.of("start", "restart", "reload", "resume")) {
+        for (String verb : List.of("start", "restart", "reload", "resume", "reset-memory")) {
             assertThat(run("keeper", verb, "orders").exitCode()).isZero();
             assertThat(orders).contains("{\"do\":\"" + verb + "\",\"unit\":\"orders\"}");
         }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,9 @@ final class Route {
     private static final Duration SAVE_INTERVAL = Duration.ofSeconds(5);
     /** A check may fail because of a temporary DNS failure or because of other files, so it is repeated. */
     private static final Duration RETRY = Duration.ofSeconds(30);
+
+    /** A unit may stay unlisted for a good reason, such as maintenance. */
+    private static final Duration OWN_INSTANCES_TIMEOUT = Duration.ofSeconds(10);
 
     private final Manifest.Route definition;
     private final RouteTemplate template;
@@ -46,6 +50,9 @@ final class Route {
     private Optional<List<Upstream>> lastRejected = Optional.empty();
     private String rejectionReason = "";
     private Instant retryAt = Instant.MIN;
+
+    /** Null until the first list has arrived. */
+    private @Nullable Instant awaitsOwnUntil;
 
     Route(Manifest.Route definition, Path folder, Optional<ServiceView> view) throws IOException {
         this.definition = definition;
@@ -90,6 +97,18 @@ final class Route {
      */
     void requireCheck() {
         checkRequired = true;
+    }
+
+    /** Whether the file has to stay, because the adopted units of a new keeper have not returned to the list yet. */
+    boolean awaitsOwnInstances(Routes.Proxy proxy, Instant now) {
+        Optional<ServiceSnapshot> list = view.flatMap(ServiceView::current);
+        if (list.isEmpty()) {
+            return true;
+        }
+        Instant until = awaitsOwnUntil == null ? now.plus(OWN_INSTANCES_TIMEOUT) : awaitsOwnUntil;
+        boolean awaits = now.isBefore(until) && proxy.lacksOwnInstance(definition, list.get());
+        awaitsOwnUntil = awaits ? until : Instant.MIN;
+        return awaits;
     }
 
     /** The upstreams to check now; empty if the proxy's file contains them or the check has just rejected them. */

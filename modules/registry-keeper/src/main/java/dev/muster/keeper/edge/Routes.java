@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.edge;
 
+import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.keeper.manifest.Manifest;
 import java.io.IOException;
@@ -49,6 +50,9 @@ public final class Routes implements AutoCloseable {
 
         /** Whether a proxy process is running and has to reload changed files. */
         boolean isRunning();
+
+        /** Whether the list lacks a unit of this keeper that is ready. */
+        boolean lacksOwnInstance(Manifest.Route route, ServiceSnapshot list);
 
         /** The check rejected routes or some of their upstreams. */
         void routesRejected(String reason);
@@ -116,7 +120,9 @@ public final class Routes implements AutoCloseable {
         wasRunning = running;
         Map<Route, List<Upstream>> changes = new LinkedHashMap<>();
         for (Route route : all) {
-            route.pendingUpstreams(clock.instant()).ifPresent(upstreams -> changes.put(route, upstreams));
+            if (!route.awaitsOwnInstances(proxy, clock.instant())) {
+                route.pendingUpstreams(clock.instant()).ifPresent(upstreams -> changes.put(route, upstreams));
+            }
         }
         if (!changes.isEmpty()) {
             busy = true;

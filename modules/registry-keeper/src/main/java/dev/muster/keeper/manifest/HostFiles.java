@@ -25,6 +25,24 @@ interface HostFiles {
         }
     };
 
+    /** For the manifest of a running process, whose files may be gone by now. */
+    HostFiles ASSUMED = new HostFiles() {
+        @Override
+        public boolean isProgram(Path file) {
+            return true;
+        }
+
+        @Override
+        public boolean isFolder(Path folder) {
+            return true;
+        }
+
+        @Override
+        public Optional<String> distrust(Path file) {
+            return Optional.empty();
+        }
+    };
+
     boolean isProgram(Path file);
 
     boolean isFolder(Path folder);

@@ -31,6 +31,7 @@ import java.util.OptionalInt;
  * @param restart the restart policy
  * @param memory the limits for growing the unit's memory
  * @param routes the route files that the keeper writes for the unit
+ * @param source what the manifest was read from
  */
 public record Manifest(
         String unit,
@@ -51,7 +52,11 @@ public record Manifest(
         Duration grace,
         Restart restart,
         Memory memory,
-        List<Route> routes) {
+        List<Route> routes,
+        Source source) {
+
+    /** The text of a manifest, and the keeper's host name. The file of a unit stores both with each process. */
+    public record Source(String host, String text) {}
 
     /** Whether the keeper starts the program. Otherwise {@code argv} is empty, and {@code listing} and {@code ready} are present. */
     public boolean hasProcess() {
@@ -62,6 +67,13 @@ public record Manifest(
     public boolean isRegistryNode() {
         int program = argv.indexOf("server") - 1;
         return program >= 0 && ("/" + argv.get(program)).endsWith("/muster");
+    }
+
+    /** Whether a nearly full heap starts a replacement. A node of the registry has its own defence. */
+    public boolean replacesEarly() {
+        return !isRegistryNode()
+                && memory.restarts() > 0
+                && memory.early().orElseGet(() -> Overlap.obstacle(this).isEmpty());
     }
 
     /**
@@ -140,9 +152,10 @@ public record Manifest(
      *
      * @param growthPercent the growth for each replacement
      * @param capBytes the maximum size, if there is one
-     * @param restarts the maximum number of replacements
+     * @param restarts the maximum number of replacements for each kind of error
+     * @param early whether a nearly full heap starts a replacement; empty if the file does not say
      */
-    public record Memory(int growthPercent, Optional<Long> capBytes, int restarts) {}
+    public record Memory(int growthPercent, Optional<Long> capBytes, int restarts, Optional<Boolean> early) {}
 
     /**
      * A file with the instances of a service, which the keeper updates for a proxy.

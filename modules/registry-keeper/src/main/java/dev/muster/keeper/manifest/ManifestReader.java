@@ -75,7 +75,7 @@ final class ManifestReader {
         Optional<MappingNode> root = root(text, problems);
         ManifestException.throwIfAny(problems);
         Section top = new Section(root.orElseThrow(), value -> value.replace("${host}", host), problems);
-        Manifest manifest = new ManifestReader(unit, files).manifest(top);
+        Manifest manifest = new ManifestReader(unit, files).manifest(top, new Manifest.Source(host, text));
         if (problems.count() == 0 && top.has("argv") && !manifest.hasProcess()) {
             top.addProblem("argv", "empty (expected: [/path/to/program, argument])");
         }
@@ -97,7 +97,7 @@ final class ManifestReader {
         }
     }
 
-    private Manifest manifest(Section top) {
+    private Manifest manifest(Section top, Manifest.Source source) {
         Kind kind = top.get("kind", Kind.SERVICE, Values.oneOf(Kind.class));
         Optional<Listing> listing = listing(top);
         if (!top.has("argv")) {
@@ -126,7 +126,8 @@ final class ManifestReader {
                 top.get("grace", Duration.ofSeconds(10), Values.duration(MIN_DURATION, NameRules.DAY)),
                 restart(top),
                 memory(top),
-                routes(top));
+                routes(top),
+                source);
         top.reportUnknownKeys();
         if ((manifest.check().isEmpty() || manifest.reload().isEmpty())
                 && manifest.routes().stream().anyMatch(route -> route.template().isEmpty())) {
@@ -391,13 +392,14 @@ final class ManifestReader {
     }
 
     private static Memory memory(Section top) {
-        Memory defaultValue = new Memory(15, Optional.empty(), 3);
+        Memory defaultValue = new Memory(15, Optional.empty(), 3, Optional.empty());
         return top.section("memory")
                 .map(section -> {
                     Memory memory = new Memory(
                             section.get("growth", defaultValue.growthPercent(), Values.number(1, 100)),
                             section.find("cap", Values.size(64L << 10, 1L << 40)),
-                            section.get("restarts", defaultValue.restarts(), Values.number(0, 100)));
+                            section.get("restarts", defaultValue.restarts(), Values.number(0, 100)),
+                            section.find("early", Values::bool));
                     section.reportUnknownKeys();
                     return memory;
                 })

@@ -22,6 +22,11 @@ public final class Template {
                         String.valueOf(ports.get(match.group(1).substring(PORT.length())))));
     }
 
+    /** Whether the text of a valid manifest names a port. */
+    public static boolean hasPort(String text) {
+        return VARIABLE.matcher(text).find();
+    }
+
     /** The first unknown variable, if there is one. */
     static Optional<String> unknown(String text, Collection<String> ports) {
         return VARIABLE.matcher(text)

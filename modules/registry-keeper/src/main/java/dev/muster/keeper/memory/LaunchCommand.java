@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -54,61 +53,54 @@ public record LaunchCommand(List<String> argv, Map<String, String> environment) 
         environment = Map.copyOf(environment);
     }
 
-    /** The effective size of an option in bytes; empty if it is not set or the JVM chooses it. */
-    Optional<Long> size(MemoryOption option) {
+    /** The options that the command shows. A script may pass on any of its arguments and variables, and add further options. */
+    public SizeOptions options() {
         List<String> all = new ArrayList<>();
         BEFORE_ARGV.forEach(name -> all.addAll(variableOptions(name)));
-        all.addAll(argv.subList(1, programIndex()));
+        if (isJava()) {
+            all.addAll(argv.subList(1, programIndex()));
+        } else {
+            environment.keySet().stream()
+                    .filter(name -> !BEFORE_ARGV.contains(name) && !name.equals(AFTER_ARGV))
+                    .sorted()
+                    .forEach(name -> all.addAll(variableOptions(name)));
+            argv.stream().skip(1).forEach(argument -> all.addAll(split(argument)));
+        }
         all.addAll(variableOptions(AFTER_ARGV));
-        return all.stream()
-                .flatMap(argument -> option.parse(argument).stream())
-                .reduce((first, last) -> last)
-                .filter(bytes -> bytes > 0);
+        return new SizeOptions(all);
     }
 
-    /**
-     * Returns a command with a new size, set at the place where it takes effect. Replaces the old size at that place.
-     */
-    LaunchCommand with(MemoryOption option, long bytes) {
+    /** Adds a size where it takes effect. The operator's option stays, so that the JVM still shows it. */
+    public LaunchCommand with(MemoryOption option, long bytes) {
         boolean inLateVariable = variableOptions(AFTER_ARGV).stream()
                 .anyMatch(argument -> option.parse(argument).isPresent());
         if (inLateVariable || !isPlainJava()) {
             Map<String, String> changed = new HashMap<>(environment);
-            changed.put(
-                    AFTER_ARGV, String.join(" ", replaceOrAdd(variableOptions(AFTER_ARGV), 0, option, bytes, true)));
+            changed.merge(AFTER_ARGV, option.option(bytes), (old, added) -> old + " " + added);
             return new LaunchCommand(argv, changed);
         }
-        int end = programIndex();
-        List<String> changed = new ArrayList<>(replaceOrAdd(argv.subList(0, end), 1, option, bytes, false));
-        changed.addAll(argv.subList(end, argv.size()));
+        int after = programIndex() - 1;
+        while (after > 0 && option.parse(argv.get(after)).isEmpty()) {
+            after--;
+        }
+        List<String> changed = new ArrayList<>(argv);
+        changed.add(after + 1, option.option(bytes));
         return new LaunchCommand(changed, environment);
     }
 
-    /** Replaces the last occurrence of the option, or adds the option at the end or after the executable. */
-    private static List<String> replaceOrAdd(
-            List<String> options, int from, MemoryOption option, long bytes, boolean atEnd) {
-        List<String> changed = new ArrayList<>(options);
-        for (int i = changed.size() - 1; i >= from; i--) {
-            if (option.parse(changed.get(i)).isPresent()) {
-                changed.set(i, option.option(bytes));
-                return changed;
-            }
-        }
-        changed.add(atEnd ? changed.size() : from, option.option(bytes));
-        return changed;
+    private boolean isJava() {
+        return ("/" + argv.get(0)).endsWith("/java");
     }
 
     private boolean isPlainJava() {
-        String executable = argv.get(0).substring(argv.get(0).lastIndexOf('/') + 1);
-        return executable.equals("java")
-                && argv.subList(1, programIndex()).stream().noneMatch(option -> option.startsWith("@"));
+        return isJava()
+                && argv.subList(1, programIndex()).stream()
+                        .noneMatch(option -> option.startsWith("@") || option.startsWith("-XX:VMOptionsFile="));
     }
 
-    /** The index of the main class, {@code -jar} or module option; 1 if the executable is not {@code java}. */
+    /** The index of the main class, {@code -jar} or module option. */
     private int programIndex() {
-        if (!argv.get(0).equals("java") && !argv.get(0).endsWith("/java")) {
-            return 1;
-        }
+
         int i = 1;
         while (i < argv.size()) {
             String option = argv.get(i);
@@ -122,7 +114,10 @@ public record LaunchCommand(List<String> argv, Map<String, String> environment) 
     }
 
     private List<String> variableOptions(String variable) {
-        String value = environment.getOrDefault(variable, "").strip();
-        return value.isEmpty() ? List.of() : List.of(value.split("\\s+", -1));
+        return split(environment.getOrDefault(variable, ""));
+    }
+
+    private static List<String> split(String text) {
+        return text.isBlank() ? List.of() : List.of(text.strip().split("\\s+", -1));
     }
 }

@@ -9,9 +9,8 @@ public sealed interface MemoryGrowth {
      * @param option the option that sets the size
      * @param fromBytes the old size
      * @param toBytes the new size
-     * @param launch the command that starts the next instance
      */
-    record Grown(MemoryOption option, long fromBytes, long toBytes, LaunchCommand launch) implements MemoryGrowth {}
+    record Grown(MemoryOption option, long fromBytes, long toBytes) implements MemoryGrowth {}
 
     /**
      * The size does not grow.

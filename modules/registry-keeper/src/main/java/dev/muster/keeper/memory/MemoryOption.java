@@ -8,7 +8,7 @@ import java.util.Optional;
 public enum MemoryOption {
     /** The maximum heap size. */
     HEAP("-Xmx", MemoryOption.MIB, List.of("-Xmx", "-mx", "-XX:MaxHeapSize=")),
-    /** The initial heap size. Only changed if it would exceed the maximum heap size. */
+    /** The initial heap size. The keeper never changes it. */
     INITIAL_HEAP("-Xms", MemoryOption.MIB, List.of("-Xms", "-ms", "-XX:InitialHeapSize=")),
     /** The stack size of each thread. {@code -XX:ThreadStackSize} has the unit KiB. */
     STACK("-Xss", 4 * MemoryOption.KIB, List.of("-Xss", "-ss", "-XX:ThreadStackSize=")),

@@ -24,20 +24,23 @@ public final class MemorySizing {
      * Calculates the next size, or returns the reason for not growing.
      *
      * @param kind the kind of error
-     * @param launch the command that started the failed instance
-     * @param effectiveSizes the sizes in bytes that the JVM reported; used for options that the command does not set
-     * @param restarts the number of previous replacements since the last quiet period
+     * @param options the options of the failed JVM
+     * @param effectiveSizes the sizes in bytes that the JVM reported; used for sizes that the options do not set
+     * @param restarts the number of replacements for this kind since the last quiet period
      * @param hostFreeBytes the available memory of the host while the old instance is still running
      */
     public MemoryGrowth next(
             MemoryErrorKind kind,
-            LaunchCommand launch,
+            SizeOptions options,
             Map<MemoryOption, Long> effectiveSizes,
             int restarts,
             long hostFreeBytes) {
         Optional<MemoryOption> matchingOption = MemoryOption.forError(kind);
         if (matchingOption.isEmpty()) {
-            return new Refused(Reason.NO_KNOB, kind + ": no size of the JVM helps; see the stack traces in the bundle");
+            return new Refused(Reason.NO_KNOB, kind + ": no size of the JVM helps; see the log of the unit");
+        }
+        if (policy.maxRestarts() == 0) {
+            return new Refused(Reason.MAX_RESTARTS, "replacements are switched off by memory.restarts");
         }
         if (restarts >= policy.maxRestarts()) {
             return new Refused(
@@ -46,14 +49,14 @@ public final class MemorySizing {
                             + "); look for a leak in the heap dumps, or raise the maximum");
         }
         MemoryOption option = matchingOption.get();
-        Optional<Long> from = size(option, launch, effectiveSizes);
+        Optional<Long> from = size(option, options, effectiveSizes);
         if (from.isEmpty()) {
             return new Refused(
                     Reason.UNKNOWN_SIZE,
                     "the current size is unknown; set " + option.option(MemoryOption.GIB)
                             + " or a similar option in the manifest");
         }
-        return grow(option, from.get(), launch, effectiveSizes, hostFreeBytes);
+        return grow(option, from.get(), options, effectiveSizes, hostFreeBytes);
     }
 
     /** Parses the output of {@code VM.flags}, with or without {@code -all}, into sizes in bytes. */
@@ -69,20 +72,10 @@ public final class MemorySizing {
         return sizes;
     }
 
-    /**
-     * Returns a launch command with a minimum size that an earlier recovery found.
-     *
-     * @param option the option that sets the size
-     * @param bytes the minimum size; a larger size in the manifest takes precedence
-     */
-    public static LaunchCommand withMinimum(LaunchCommand launch, MemoryOption option, long bytes) {
-        return launch.size(option).filter(size -> size >= bytes).isPresent() ? launch : set(launch, option, bytes);
-    }
-
     private MemoryGrowth grow(
             MemoryOption option,
             long from,
-            LaunchCommand launch,
+            SizeOptions options,
             Map<MemoryOption, Long> effectiveSizes,
             long hostFreeBytes) {
         long cap = policy.caps().getOrDefault(option, Long.MAX_VALUE);
@@ -93,8 +86,7 @@ public final class MemorySizing {
                             + MemorySize.print(cap) + "); raise the cap if the program really needs more");
         }
         long to = Math.min(cap, option.increase(from, policy.growthPercent()));
-        LaunchCommand grown = set(launch, option, to);
-        long requiredBytes = requiredBytes(option, to, grown, effectiveSizes);
+        long requiredBytes = requiredBytes(option, to, options, effectiveSizes);
         if (requiredBytes > hostFreeBytes - policy.reserveBytes()) {
             return new Refused(
                     Reason.NO_HOST_MEMORY,
@@ -103,13 +95,13 @@ public final class MemorySizing {
                             + MemorySize.print(Math.max(0, hostFreeBytes)) + ", of which "
                             + MemorySize.print(policy.reserveBytes()) + " stay free; free memory or lower the size");
         }
-        return new Grown(option, from, to, grown);
+        return new Grown(option, from, to);
     }
 
     /** Estimates the memory of the new instance: the heap, plus the size of the option if it is outside the heap. */
     private static long requiredBytes(
-            MemoryOption option, long to, LaunchCommand grown, Map<MemoryOption, Long> effectiveSizes) {
-        long heap = size(MemoryOption.HEAP, grown, effectiveSizes).orElse(0L);
+            MemoryOption option, long to, SizeOptions options, Map<MemoryOption, Long> effectiveSizes) {
+        long heap = size(MemoryOption.HEAP, options, effectiveSizes).orElse(0L);
         return switch (option) {
             case HEAP, INITIAL_HEAP -> to;
             case STACK -> heap;
@@ -117,21 +109,12 @@ public final class MemorySizing {
         };
     }
 
-    private static LaunchCommand set(LaunchCommand launch, MemoryOption option, long bytes) {
-        LaunchCommand changed = launch.with(option, bytes);
-        boolean tooLargeAtFirst = option == MemoryOption.HEAP
-                && launch.size(MemoryOption.INITIAL_HEAP)
-                        .filter(initial -> initial > bytes)
-                        .isPresent();
-        return tooLargeAtFirst ? changed.with(MemoryOption.INITIAL_HEAP, bytes) : changed;
-    }
-
     private static Optional<Long> size(
-            MemoryOption option, LaunchCommand launch, Map<MemoryOption, Long> effectiveSizes) {
-        return launch.size(option)
+            MemoryOption option, SizeOptions options, Map<MemoryOption, Long> effectiveSizes) {
+        return options.size(option)
                 .or(() -> Optional.ofNullable(effectiveSizes.get(option)).filter(bytes -> bytes > 0))
                 .or(() -> option == MemoryOption.DIRECT
-                        ? size(MemoryOption.HEAP, launch, effectiveSizes)
+                        ? size(MemoryOption.HEAP, options, effectiveSizes)
                         : Optional.empty());
     }
 }

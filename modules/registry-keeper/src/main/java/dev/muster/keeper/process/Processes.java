@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -61,16 +62,38 @@ public final class Processes {
         }
     }
 
-    /** All processes in the session of this leader, including the leader. */
-    public List<ProcessId> findSession(long leader) {
-        return findAll(stat -> stat.session() == leader);
+    /** All processes of a session, which has the process id of its first process. */
+    public List<ProcessId> findSession(long session) {
+        return findAll(stat -> stat.session() == session);
     }
 
-    /** Finds the session leader whose environment contains this {@code NAME=value} line. */
-    public Optional<ProcessId> findMarked(String line) {
-        return findAll(stat -> stat.session() == stat.id()).stream()
-                .filter(id -> proc.environment(id.pid()).contains(line))
-                .findFirst();
+    /** The session of a process; 0 if the process has ended. */
+    public long sessionOf(ProcessId id) {
+        return proc.find(id.pid()).map(HostProcess::session).orElse(0L);
+    }
+
+    /** The process id of the parent; 0 if the process has ended. */
+    long parentPid(ProcessId id) {
+        return proc.find(id.pid()).map(HostProcess::parent).orElse(0L);
+    }
+
+    /** The processes whose environment contains this {@code NAME=value} line, the oldest one first. */
+    public List<ProcessId> findMarked(String line) {
+        return findAll(stat -> proc.environment(stat.id()).contains(line)).stream()
+                .sorted(Comparator.comparingLong(ProcessId::startTicks))
+                .toList();
+    }
+
+    /** The lowest start time that a process can get from now on. */
+    long nowTicks() throws IOException {
+        // Seconds with two decimals, which are the ticks of all architectures of the JDK.
+        String uptime = Files.readString(PROC.resolve("uptime"));
+        return Long.parseLong(uptime.substring(0, uptime.indexOf(' ')).replace(".", ""));
+    }
+
+    /** The memory of the host in bytes; 0 if unknown. */
+    public long totalMemory() {
+        return figure("meminfo", "MemTotal:") << KIB_BITS;
     }
 
     /** The number of processes that the kernel's OOM killer has killed since boot; 0 if unknown. */

@@ -32,14 +32,6 @@ public final class Signals {
         }
     }
 
-    /** Kills all processes of a session, the session leader last. */
-    public void killSession(ProcessId leader) {
-        processes.findSession(leader.pid()).stream()
-                .filter(id -> id.pid() != leader.pid())
-                .forEach(this::kill);
-        kill(leader);
-    }
-
     /** Sends any signal by name, for example QUIT. */
     public void send(String name, ProcessId id) {
         if (!processes.isAlive(id)) {

@@ -9,12 +9,14 @@ import dev.muster.client.MusterClient;
 import dev.muster.client.MusterException;
 import dev.muster.client.Registration;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceSnapshot;
 import dev.muster.host.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,6 +55,9 @@ public final class UnitRegistrations implements AutoCloseable {
     private final ScheduledExecutorService thread;
     /** The desired states that the thread has not applied yet, by unit. Empty means deregistered. */
     private final Map<String, Optional<DesiredRegistration>> pending = new LinkedHashMap<>();
+    /** The instances that should be UP, by unit. */
+    private final Map<String, InstanceKey> serving = new ConcurrentHashMap<>();
+
     /** The present registrations by unit. Only the thread changes them. */
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
@@ -102,10 +107,22 @@ public final class UnitRegistrations implements AutoCloseable {
 
     /** Sets the desired registration of a unit; empty means deregistered. Returns immediately. */
     public void setDesired(String unit, Optional<DesiredRegistration> desired) {
+        desired.map(DesiredRegistration::instance)
+                .filter(instance -> instance.status() == InstanceStatus.UP)
+                .ifPresentOrElse(instance -> serving.put(unit, instance.key()), () -> serving.remove(unit));
         synchronized (pending) {
             pending.put(unit, desired);
         }
         thread.execute(this::reconcile);
+    }
+
+    /** Whether the list of a service does not serve an instance that this keeper wants to be UP. */
+    public boolean isMissingFrom(String namespace, String service, ServiceSnapshot list) {
+        return serving.values().stream()
+                .filter(key ->
+                        key.namespace().equals(namespace) && key.service().equals(service))
+                .anyMatch(key -> list.serving().stream()
+                        .noneMatch(instance -> instance.id().equals(key.id())));
     }
 
     /** The reason why a unit is not registered as desired; empty if the registry is merely unreachable. */
@@ -145,6 +162,7 @@ public final class UnitRegistrations implements AutoCloseable {
         if (previous != null) {
             changes.add(statusChange(previous, InstanceStatus.DRAINING));
         }
+        MusterException unknown = null;
         try {
             client.writeAll(changes);
         } catch (MusterException e) {
@@ -152,12 +170,16 @@ public final class UnitRegistrations implements AutoCloseable {
                 LOG.info("the registry did not replace {} by {}: {}", draining, up, e.getMessage());
                 return false;
             }
-            throw e;
+            unknown = e;
         }
-        // If the session is lost, the client registers the instances again with these statuses.
+        // If the session is lost, the client registers the instances again with these statuses. After an unknown
+        // outcome, these updates bring the registry into a state from which later ones can continue.
         setStatus(up, next, InstanceStatus.UP);
         if (previous != null) {
             setStatus(draining, previous, InstanceStatus.DRAINING);
+        }
+        if (unknown != null) {
+            throw unknown;
         }
         return true;
     }
@@ -299,8 +321,15 @@ public final class UnitRegistrations implements AutoCloseable {
         return "not listed: " + problem.detail();
     }
 
-    private static void setStatus(String unit, Registration registration, InstanceStatus status) {
-        if (registration.instance().status() != status && !registration.state().isFinal()) {
+    /** The registration shows an update only a moment later, so the last desired status counts, too. */
+    private void setStatus(String unit, Registration registration, InstanceStatus status) {
+        Entry entry = Objects.requireNonNull(entries.get(unit));
+        ServiceInstance last = entry.desired.instance;
+        entries.put(
+                unit,
+                new Entry(entry.desired.with(last.status(status), entry.desired.claim), registration, entry.problem));
+        if ((last.status() != status || registration.instance().status() != status)
+                && !registration.state().isFinal()) {
             var unused = registration
                     .updateAsync(InstanceUpdate.none().status(status))
                     .exceptionally(failure -> {

@@ -1,39 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
-/** An action that the keeper executes for a unit. Immutable. */
-public sealed interface Action {
+import dev.muster.reserved.IncidentType;
+
+/** What the keeper has to do for a unit, after it has stored the decision. */
+sealed interface Action {
     /**
-     * Append an incident to the journal before executing any later action.
+     * Append an incident to the journal.
      *
-     * @param type the type of the incident
-     * @param start the number of the start that the incident belongs to; the unit's name and this number form the
-     *     incident's id
-     * @param text a description for operators
+     * @param name follows the unit in the incident's id: the number of a start, or the name of a bundle
      */
-    record RecordIncident(IncidentType type, long start, String text) implements Action {}
+    record RecordIncident(IncidentType type, String name, String text) implements Action {}
 
-    /**
-     * Start the process. The keeper reports the result with {@link UnitStateMachine#started} or {@link
-     * UnitStateMachine#startFailed}.
-     */
-    record Start(long number) implements Action {}
+    /** Write the bundle of the old process, and report that with {@link Replacement#diagnosed}. */
+    record Diagnose(Replacement replacement) implements Action {}
 
-    /** Register the unit as UP or as DOWN. */
-    record Register(boolean up) implements Action {}
+    /** Do something with one process. */
+    record OnProcess(Step step, UnitProcess process) implements Action {}
 
-    /** Set the unit's registration to DRAINING. */
-    record Drain() implements Action {}
-
-    /** Deregister the unit. */
-    record Deregister() implements Action {}
-
-    /** Ask the process to end. */
-    record Stop() implements Action {}
-
-    /** Kill the process and all processes that it started. */
-    record Kill() implements Action {}
-
-    /** Write a thread dump if the process is a JVM, then kill it like {@link Kill}. */
-    record DumpAndKill() implements Action {}
+    /** What can be done with a process. */
+    enum Step {
+        /** Report the result with {@link UnitStateMachine#started} or {@link UnitStateMachine#startFailed}. */
+        START,
+        LIST_UP,
+        LIST_DOWN,
+        LIST_DRAINING,
+        DEREGISTER,
+        /** List it as UP and the other process as DRAINING, in one batch. Report that with {@link UnitStateMachine#switched}. */
+        SWITCH,
+        /** Ask it to end, and then the processes that it leaves behind. */
+        STOP,
+        /** Kill it with all processes that it has started. */
+        KILL,
+        /** Save the threads of a JVM, then {@link #KILL}. */
+        DUMP_AND_KILL
+    }
 }

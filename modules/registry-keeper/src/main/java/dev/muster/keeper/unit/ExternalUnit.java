@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import dev.muster.client.InstanceStatus;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.process.ProcessId;
+import dev.muster.reserved.IncidentType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -140,6 +141,11 @@ final class ExternalUnit implements Unit {
     }
 
     @Override
+    public void resetMemory() {
+        throw noProcess("set the memory of");
+    }
+
+    @Override
     public void pause(Instant until) {
         throw noProcess("supervise");
     }
@@ -186,7 +192,8 @@ final class ExternalUnit implements Unit {
         }
         save();
         status.ifPresentOrElse(
-                present -> instances.register(new ProcessRecord(state.starts(), SLOT, null, ports, claim), present),
+                present ->
+                        instances.register(new ProcessRecord(state.starts(), SLOT, null, ports, claim, null), present),
                 () -> instances.deregister(SLOT));
     }
 
@@ -195,7 +202,7 @@ final class ExternalUnit implements Unit {
         UnitRecord record = toRecord(state.storedPhase(), file.content().memo().process(), null);
         try {
             file.write(new UnitFile.Content(
-                    record, ports, claim, SLOT, null, file.content().growth()));
+                    record, ports, claim, SLOT, null, file.content().growth(), null, null, null));
         } catch (IOException e) {
             LOG.error("cannot write the state of {}; the next keeper process will not know it", unit(), e);
         }

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
-import dev.muster.keeper.memory.Replacement.EventType;
 import dev.muster.keeper.probe.Prober;
 import dev.muster.keeper.process.Launcher;
+import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.Signals;
 import dev.muster.keeper.registration.UnitRegistrations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -57,6 +59,21 @@ public record KeeperContext(
         String namespace) {
     private static final Logger LOG = LoggerFactory.getLogger(KeeperContext.class);
 
+    /** The log file of the process in this slot. */
+    Path log(String unit, int slot) {
+        return data.resolve("logs").resolve(UnitInstances.name(unit, slot) + ".log");
+    }
+
+    /** The value of {@link Launcher#MARK_VARIABLE} for a start. */
+    String marker(String unit, long start) {
+        return journal.name() + "/" + unit + "/" + start;
+    }
+
+    /** The processes that descend from a start, the oldest one first. */
+    List<ProcessId> findMarked(String unit, long start) {
+        return processes.findMarked(Launcher.MARK_VARIABLE + "=" + marker(unit, start));
+    }
+
     /** Appends an incident to the journal and notifies the uploader. */
     void recordIncident(Incident incident) {
         try {
@@ -74,6 +91,9 @@ public record KeeperContext(
         /** See {@link UnitRegistrations#setDesired}. */
         void setDesired(String name, Optional<UnitRegistrations.DesiredRegistration> desired);
 
+        /** See {@link UnitRegistrations#isMissingFrom}. */
+        boolean lacksOwnInstance(String namespace, String service, ServiceSnapshot list);
+
         /** See {@link UnitRegistrations#problem}. */
         Optional<String> problem(String name);
 
@@ -81,6 +101,6 @@ public record KeeperContext(
          * See {@link UnitRegistrations#swap}. Returns whether the registry applied the change; fails if the outcome is
          * unknown.
          */
-        CompletableFuture<EventType> swap(String up, String draining);
+        CompletableFuture<Boolean> swap(String up, String draining);
     }
 }

@@ -1,52 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
-import dev.muster.keeper.memory.MemoryGrowth.Grown;
-import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.memory.MemoryOption;
+import dev.muster.reserved.IncidentType;
 import java.util.Map;
 
 /**
- * One memory error with its recovery, from the BEFORE incident to the AFTER incident, and the texts of both. Immutable.
+ * A memory error as the reason of a replacement, with the incidents that report it. Immutable. Part of the unit's file.
  *
- * @param bundle the name of the diagnostics bundle and the suffix of the incident's id
- * @param detected the error
- * @param growth the new memory size of the unit
- * @param serial whether the unit is stopped before it starts again, so that there is no second process
+ * @param name the name of the bundle, and the end of the incident's id
+ * @param option the size that was too small
+ * @param facts for the description of the bundle
  */
-record MemoryIncident(String bundle, JvmMemoryMonitor.DetectedError detected, Grown growth, boolean serial) {
-    /** The text of the BEFORE incident, with the number of this replacement, their maximum, and the method. */
-    String announcement(int number, int max, String method) {
-        String site = detected.error().site().map(at -> " in " + at).orElse("");
-        return detected.error().kind() + site + " (pid " + detected.process().pid() + "); " + newSize() + " instead of "
-                + oldSize() + ", " + number + " of " + max + "; " + method;
+record MemoryIncident(String name, MemoryOption option, Map<String, String> facts) {
+    Action begun(String text) {
+        return new Action.RecordIncident(IncidentType.MEMORY_ERROR_WITH_RESTART_BEFORE, name, text);
     }
 
-    /** The text of the AFTER incident if the recovery succeeded. */
-    String success(long pid) {
-        return "OK: pid " + pid + " serves with " + newSize() + ", pid "
-                + detected.process().pid() + " is gone; bundle " + bundle;
+    /** Names the size that the new process really has, which is the operator's if that has changed meanwhile. */
+    Action succeeded(UnitProcess old, UnitProcess next, String diagnosis) {
+        return new Action.RecordIncident(
+                IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER,
+                name,
+                "OK: pid " + next.pid() + " serves with "
+                        + next.size(option).map(option::option).orElse("its configured size")
+                        + ", pid " + old.pid() + " is gone; bundle " + name
+                        + old.failure()
+                                .map(end -> "; the end of the old process: " + end)
+                                .orElse("")
+                        + (diagnosis.isEmpty() ? "" : "; " + diagnosis));
     }
 
-    /** Facts for the description file of the bundle. */
-    Map<String, String> facts() {
-        return Map.of(
-                "kind", detected.error().kind().name(),
-                "site", detected.error().site().map(Object::toString).orElse("unknown"),
-                "from", oldSize(),
-                "to", newSize(),
-                "thrown_at", detected.error().thrownAt().toString());
+    Action failed(String reason) {
+        return new Action.RecordIncident(IncidentType.MEMORY_ERROR_WITH_RESTART_AFTER, name, "FAILED: " + reason);
     }
 
-    /** The process that had the error. */
-    ProcessId process() {
-        return detected.process();
-    }
-
-    private String oldSize() {
-        return growth.option().option(growth.fromBytes());
-    }
-
-    private String newSize() {
-        return growth.option().option(growth.toBytes());
+    Action interrupted() {
+        return new Action.RecordIncident(
+                IncidentType.INTERRUPTED, name, "the unit ended or was stopped before the outcome was known");
     }
 }

@@ -5,17 +5,22 @@ import com.google.gson.annotations.SerializedName;
 import dev.muster.keeper.memory.ErrorCounts;
 import dev.muster.keeper.memory.MemoryOption;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The persistent state of a unit's memory recovery. Immutable. Part of the unit's file.
+ * What memory errors have changed in a unit. Immutable. Part of the unit's file.
  *
- * @param sizes minimum sizes in bytes that earlier recoveries found; larger sizes in the manifest take precedence
- * @param restarts the number of replacements since the last quiet period
- * @param reported the counters of the process's errors that have been handled
+ * @param sizes the grown sizes in bytes
+ * @param restarts the highest of {@code replacements}, for releases up to 0.5.0
+ * @param reported the handled errors of the serving process, for and from releases up to 0.5.0
+ * @param bases what the operator had configured when each size first grew; null up to 0.5.0
+ * @param replacements the replacements for each size since its last quiet period; null up to 0.5.0
  */
 record MemoryRecord(
         Map<MemoryOption, Long> sizes,
         int restarts,
-        @SerializedName("told") ErrorCounts reported) {
-    static final MemoryRecord NONE = new MemoryRecord(Map.of(), 0, ErrorCounts.NONE);
+        @SerializedName("told") ErrorCounts reported,
+        @Nullable Map<MemoryOption, GrownSizes.Base> bases,
+        @Nullable Map<MemoryOption, Integer> replacements) {
+    static final MemoryRecord NONE = new MemoryRecord(Map.of(), 0, ErrorCounts.NONE, Map.of(), Map.of());
 }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.MemoryOption;
+import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.process.ProcessId;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,5 +18,27 @@ import org.jspecify.annotations.Nullable;
  * @param process the process, if its id is known already
  * @param ports the ports of the process, by endpoint name
  * @param claim the claim to the registration; empty if there is none
+ * @param details null in the files of releases up to 0.5.0
  */
-record ProcessRecord(long start, int slot, @Nullable ProcessId process, Map<String, Integer> ports, String claim) {}
+record ProcessRecord(
+        long start,
+        int slot,
+        @Nullable ProcessId process,
+        Map<String, Integer> ports,
+        String claim,
+        @Nullable Details details) {
+    /**
+     * What the next keeper needs to continue with a process.
+     *
+     * @param manifest the manifest that has started it
+     * @param sizes the grown sizes that it got
+     * @param mark the memory errors that are handled
+     * @param launch tells its pid file from a stale one
+     */
+    record Details(
+            Phase phase,
+            Manifest.Source manifest,
+            Map<MemoryOption, Long> sizes,
+            WatchMark mark,
+            PidFile.Launch launch) {}
+}

@@ -72,6 +72,9 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
     /** Suspends the supervision until this time. */
     void pause(Instant until);
 
+    /** Forgets what memory errors have changed, from the next start on. */
+    void resetMemory();
+
     /** Stops the supervision. Processes continue to run. */
     @Override
     void close();

@@ -4,11 +4,14 @@ package dev.muster.keeper.unit;
 import com.google.gson.Gson;
 import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.disk.DamagedFileException;
+import dev.muster.keeper.incident.Incident;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The file with the persistent state of one unit. Replaced atomically. Not thread-safe. */
@@ -23,12 +26,15 @@ public final class UnitFile {
     /**
      * The content of the file. Immutable.
      *
-     * @param memo the state of the unit's state machine
+     * @param memo the state of the unit and of its serving process
      * @param ports the allocated ports, by endpoint name
      * @param claim the claim to the registration of the present start
      * @param slot 0 or 1: selects one of the unit's two instance names
-     * @param second the second process during a rolling replacement
-     * @param growth the state of the memory recovery, if there is any
+     * @param second the other process during a replacement: the successor before the switch, the old process after it
+     * @param growth the state of the memory healing, if there is any
+     * @param details those of the serving process. Releases up to 0.5.0 ignore this field and the following ones
+     * @param replacement the running replacement
+     * @param incidents those of the last decision, which the journal may still lack
      */
     record Content(
             UnitRecord memo,
@@ -36,8 +42,19 @@ public final class UnitFile {
             String claim,
             int slot,
             @Nullable ProcessRecord second,
-            @Nullable MemoryRecord growth) {
-        static final Content NEW = new Content(UnitRecord.NEW, Map.of(), "", 0, null, null);
+            @Nullable MemoryRecord growth,
+            ProcessRecord.@Nullable Details details,
+            Replacement.@Nullable Stored replacement,
+            @Nullable List<Incident> incidents) {
+        static final Content NEW = new Content(UnitRecord.NEW, Map.of(), "", 0, null, null, null, null, null);
+
+        ProcessRecord serving() {
+            return new ProcessRecord(memo.starts(), slot, memo.process(), ports, claim, details);
+        }
+
+        MemoryRecord memory() {
+            return growth == null ? MemoryRecord.NONE : growth;
+        }
     }
 
     private UnitFile(Path path, Content content) {
@@ -63,12 +80,30 @@ public final class UnitFile {
         }
     }
 
-    /** The allocated ports of a unit; empty if its file is unreadable, which {@link #open} reports. */
+    /** The units that have a file. */
+    public static List<String> unitsIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> name.endsWith(ENDING))
+                    .map(name -> name.substring(0, name.length() - ENDING.length()))
+                    .toList();
+        }
+    }
+
+    /** The allocated ports of both processes of a unit. */
     public static Collection<Integer> portsOf(Path folder, String unit) {
+        Content content = peek(folder, unit);
+        return Stream.concat(Stream.of(content.serving()), Stream.ofNullable(content.second()))
+                .flatMap(process -> process.ports().values().stream())
+                .toList();
+    }
+
+    /** Returns the initial state if the file is unreadable, which {@link #open} reports. */
+    static Content peek(Path folder, String unit) {
         try {
-            return open(folder, unit).content().ports().values();
+            return open(folder, unit).content();
         } catch (IOException e) {
-            return List.of();
+            return Content.NEW;
         }
     }
 

@@ -9,8 +9,8 @@ import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifest.Address;
 import dev.muster.keeper.manifest.Manifest.Listing;
-import dev.muster.keeper.memory.Replacement.EventType;
 import dev.muster.keeper.registration.UnitRegistrations;
+import dev.muster.reserved.IncidentType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,10 +63,10 @@ public final class UnitInstances {
     }
 
     /** Sets one slot to UP and the other to DRAINING, in one batch. */
-    CompletableFuture<EventType> swap(int up, int draining) {
+    CompletableFuture<Boolean> swap(int up, int draining) {
         return manifest.listing().isPresent()
                 ? registry.swap(name(manifest.unit(), up), name(manifest.unit(), draining))
-                : CompletableFuture.completedFuture(EventType.REGISTRY_UPDATED);
+                : CompletableFuture.completedFuture(true);
     }
 
     /** Creates an incident for the process in this slot. */
@@ -114,6 +114,6 @@ public final class UnitInstances {
     }
 
     private static int port(Address address, Map<String, Integer> ports) {
-        return address.port().orElseGet(() -> ports.getOrDefault(address.name(), 1));
+        return ports.getOrDefault(address.name(), address.port().orElse(1));
     }
 }

@@ -3,25 +3,24 @@ package dev.muster.keeper.unit;
 
 import com.google.gson.JsonObject;
 import dev.muster.client.InstanceStatus;
-import dev.muster.config.Values;
+import dev.muster.client.ServiceSnapshot;
 import dev.muster.keeper.edge.Routes;
+import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.memory.LaunchCommand;
-import dev.muster.keeper.memory.Replacement.EventType;
-import dev.muster.keeper.process.Exit;
-import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
+import dev.muster.keeper.unit.Action.Step;
+import dev.muster.reserved.IncidentType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,53 +33,29 @@ final class UnitKeeper implements Unit {
 
     private final Manifest manifest;
     private final KeeperContext context;
+    private final KeeperContext.RegistryAccess registry;
     private final UnitFile file;
-    private final UnitPrograms programs;
-    private final UnitPorts unitPorts;
-    private final UnitInstances instances;
-    private final UnitProbes probes;
-    private final ReplacementProcess secondProcess;
-    private final UnitStateMachine stateMachine;
-    private final MemoryRecovery memoryRecovery;
+    private final UnitStateMachine machine;
     private final Routes routes;
+    private final Map<UnitProcess, ProcessObserver> observers = new HashMap<>();
+    private boolean mayStart;
 
-    private String claim;
-    /** Volatile, like {@code slot}, because worker threads read it when they run a command of the unit. */
-    private volatile Map<String, Integer> ports;
-    /** 0 or 1: selects one of the unit's two instance names. */
-    private volatile int slot;
-    /** The running process if this keeper started it. Adopted processes are polled instead. */
-    private @Nullable Process child;
+    /** Those of the serving process. Worker threads run them. */
+    private volatile UnitPrograms programs;
 
-    /** Tells operators why the last process had to be killed; empty if it ended by itself. */
-    private String exitNote = "";
-
-    private boolean killedAfterGrace;
-    private long oomKills;
-    private boolean swapped;
-
-    private UnitKeeper(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry, UnitFile file)
+    private UnitKeeper(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
         this.manifest = manifest;
         this.context = context;
-        this.file = file;
-        this.programs = new UnitPrograms(manifest, context);
-        this.unitPorts = new UnitPorts(manifest, context.ports());
-        this.instances = new UnitInstances(manifest, registry, context.namespace());
-        this.probes = new UnitProbes(manifest, context);
-        this.secondProcess = new ReplacementProcess(manifest.unit(), context, programs, unitPorts, instances, probes);
-        this.oomKills = context.processes().oomKills();
-        ProcessAdoption adoption = new ProcessAdoption(manifest, context, programs);
-        UnitFile.Content content = adoption.resolveReplacement(file.content());
-        this.claim = content.claim();
-        this.slot = content.slot();
-        UnitRecord record = content.memo();
-        ProcessId running = adoption.findRunning(record);
-        this.ports = unitPorts.allocate(content.ports(), running != null);
-        this.stateMachine = UnitStateMachine.resume(
-                manifest, record, running, context.processes().bootId(), now(), context.random());
-        MemoryRecord memory = content.growth();
-        this.memoryRecovery = new MemoryRecovery(manifest, context, this, memory == null ? MemoryRecord.NONE : memory);
+        this.registry = registry;
+        this.file = UnitFile.open(context.data().resolve("units"), manifest.unit());
+        Processes host = context.processes();
+        this.machine = new UnitStateMachine(
+                manifest,
+                EarlierUnitFile.complete(file.content(), manifest, context),
+                new HostFacts(host.bootId(), host.totalMemory(), host::availableMemory, context.random()),
+                context.clock().instant());
+        this.programs = new UnitPrograms(machine.serving(), context);
         this.routes = new Routes(
                 manifest.routes(),
                 Files.createDirectories(context.data().resolve("routes").resolve(manifest.unit())),
@@ -89,17 +64,17 @@ final class UnitKeeper implements Unit {
                 context.clock(),
                 context.workers(),
                 context.loop());
-        if (running != null) {
-            LOG.info("{}: adopted the running process {}", manifest.unit(), running.pid());
-        }
     }
 
     /** Resumes the supervision of a unit with the state that the previous keeper process stored. */
     static UnitKeeper resume(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
-        UnitKeeper keeper = new UnitKeeper(
-                manifest, context, registry, UnitFile.open(context.data().resolve("units"), manifest.unit()));
-        keeper.executeActions();
+        UnitKeeper keeper = new UnitKeeper(manifest, context, registry);
+        for (UnitProcess process : keeper.machine.processes()) {
+            keeper.observer(process).adopt();
+        }
+        keeper.programs = new UnitPrograms(keeper.machine.serving(), context);
+        keeper.act();
         return keeper;
     }
 
@@ -110,20 +85,22 @@ final class UnitKeeper implements Unit {
 
     @Override
     public boolean isReadyOrEnded() {
-        return stateMachine.phase() == Phase.READY || stateMachine.toRecord().gaveUp() || isStoppedOrGivenUp();
+        UnitRecord state = machine.summary();
+        return state.phase() == Phase.READY || state.gaveUp() || (state.phase() == Phase.DOWN && !state.wanted());
     }
 
     @Override
     public JsonObject status() {
+        UnitProcess serving = machine.serving();
         JsonObject status = UnitStatus.of(
                 manifest,
-                stateMachine.toRecord(),
-                stateMachine.since(),
-                ports,
-                instances.problem(slot).orElse(""),
+                machine.summary(),
+                serving.since(),
+                serving.ports(),
+                instances(serving).problem(serving.slot()).orElse(""),
                 routes.states(),
                 now());
-        status.addProperty("end", exitNote);
+        ProcessStatus.addTo(status, machine, manifest, context.processes().totalMemory());
         return status;
     }
 
@@ -139,403 +116,244 @@ final class UnitKeeper implements Unit {
 
     @Override
     public long wantedStart() {
-        return stateMachine.wantedStart();
+        return machine.wantedStart();
     }
 
     @Override
     public Path log() {
-        return programs.log(slot);
-    }
-
-    /** The log file of either process of the unit. */
-    Path logOf(ProcessId process) {
-        return programs.log(stateMachine.process().filter(process::equals).isPresent() ? slot : 1 - slot);
+        return context.log(unit(), machine.serving().slot());
     }
 
     @Override
     public void close() {
-        memoryRecovery.close();
+        observers.values().forEach(ProcessObserver::close);
         routes.close();
     }
 
-    // ---- observe --------------------------------------------------------------------------------------------------
+    // ---- events
+    // ------------------------------------------------------------------------------------------------------
 
     @Override
-    public void tick(boolean mayStart) {
-        findProcessByPidFile();
-        pollAdoptedProcess();
-        if (secondProcess.isAdoptedAndEnded()) {
-            handleSecondProcessExit();
-        }
-        memoryRecovery.tick(now());
-        probe();
-        if (isServing() || stateMachine.phase() == Phase.DOWN) {
+    public void tick(boolean dependenciesAreReady) {
+        mayStart = dependenciesAreReady;
+        observe();
+        if (machine.serving().isServing() || machine.serving().phase() == Phase.DOWN) {
             routes.tick();
         }
-        stateMachine.tick(mayStart, now());
-        executeActions();
+        act();
     }
 
-    private void pollAdoptedProcess() {
-        Optional<ProcessId> process = stateMachine.process();
-        if (child == null && process.isPresent() && !context.processes().isAlive(process.get())) {
-            handleExit(process.get(), Exit.UNKNOWN);
-        }
+    private void observe() {
+        machine.processes().forEach(process -> observer(process).observe());
     }
-
-    /** Called on any thread. */
-    private void childExited(Process process) {
-        var unused = CompletableFuture.runAsync(() -> handleChildExit(process), context.loop())
-                .exceptionally(failure -> {
-                    LOG.error("cannot handle the end of a process of {}; please report this", unit(), failure);
-                    return null;
-                });
-    }
-
-    private void handleChildExit(Process ended) {
-        if (secondProcess.isChild(ended)) {
-            handleSecondProcessExit();
-            executeActions();
-            return;
-        }
-        if (child != ended) {
-            return;
-        }
-        child = null;
-        long kills = context.processes().oomKills();
-        Exit exit = Exit.ofChild(ended.exitValue(), kills > oomKills);
-        oomKills = kills;
-        Optional<ProcessId> process = stateMachine.process();
-        if (process.isPresent()) {
-            handleExit(process.get(), exit);
-        } else if (manifest.pidFile().isEmpty() || !exit.equals(new Exit(Exit.Cause.EXIT, 0))) {
-            stateMachine.startFailed("the start: " + exit, now());
-        }
-        // Restarts immediately instead of at the next tick. Dependencies do not matter: this is not the first start.
-        stateMachine.tick(false, now());
-        executeActions();
-    }
-
-    private void handleExit(ProcessId process, Exit exit) {
-        LOG.info("{}: process {} ended: {}", manifest.unit(), process.pid(), exit);
-        exitNote = killedAfterGrace
-                ? "it did not end within its grace of " + Values.text(manifest.grace()) + " and was killed"
-                : "";
-        // Remaining child processes would keep ports and files open.
-        context.signals().killSession(process);
-        if (!memoryRecovery.ownProcessExited()) {
-            stateMachine.exited(exit, now());
-        }
-    }
-
-    private void handleSecondProcessExit() {
-        secondProcess.kill();
-        secondProcess.remove();
-        memoryRecovery.secondProcessExited();
-    }
-
-    private void findProcessByPidFile() {
-        if (child == null
-                && stateMachine.phase() == Phase.STARTING
-                && stateMachine.process().isEmpty()) {
-            programs.findByPidFile().ifPresent(id -> stateMachine.started(id, now()));
-        }
-    }
-
-    private void probe() {
-        UnitProbes.Listener listener = new UnitProbes.Listener() {
-            @Override
-            public void ready(boolean ready) {
-                update(machine -> machine.readinessProbed(ready, now()));
-            }
-
-            @Override
-            public void hung(String reason) {
-                update(machine -> machine.hung(reason, now()));
-            }
-        };
-        stateMachine
-                .process()
-                .ifPresent(process -> probes.probe(stateMachine.phase(), process, ports, now(), listener));
-    }
-
-    // ---- commands -------------------------------------------------------------------------------------------------
 
     @Override
     public void start() {
-        update(machine -> machine.start(now()));
+        machine.start(now());
+        act();
     }
 
     @Override
     public void stop() {
-        update(machine -> machine.stop(now()));
+        machine.stop(now());
+        act();
     }
 
     @Override
     public void restart() {
-        update(machine -> machine.restart(now()));
+        machine.restart(now());
+        act();
     }
 
     @Override
     public void pause(Instant until) {
-        update(machine -> machine.pause(until));
+        machine.pause(until);
+        act();
     }
 
-    /** Applies an event to the state machine and executes the resulting actions. */
-    void update(Consumer<UnitStateMachine> event) {
-        event.accept(stateMachine);
-        executeActions();
+    @Override
+    public void resetMemory() {
+        machine.resetMemory();
+        act();
     }
 
     @Override
     public CompletableFuture<String> reload() {
-        return programs.reload(ports, slot);
+        return programs.reload();
     }
 
-    // ---- actions --------------------------------------------------------------------------------------------------
+    @Override
+    public void registered(long start, String claim) {
+        List<UnitProcess> all = machine.processes();
+        all.stream().filter(process -> process.start() == start).forEach(process -> process.registered(claim));
+        // This keeper takes over the instance of a vanished process, so that it can remove it.
+        UnitProcess only = all.get(0);
+        if (all.size() == 1 && only.start() != start) {
+            instances(only).deregister(1 - only.slot());
+        } else if (only.phase() == Phase.DOWN && !machine.summary().wanted()) {
+            instances(only).deregister(only.slot());
+        }
+        save(List.of());
+    }
+
+    @Override
+    public void notRegistered(long start, String reason) {
+        record(incident(new Action.RecordIncident(IncidentType.NOT_LISTED, Long.toString(start), reason)));
+    }
+
+    // ---- actions
+    // -----------------------------------------------------------------------------------------------------
 
     /** Stores each decision and then executes its actions, until there are no more actions. */
-    private void executeActions() {
-        List<Action> actions = stateMachine.takeActions();
-        save();
-        while (!actions.isEmpty()) {
+    private void act() {
+        while (true) {
+            machine.tick(mayStart, now());
+            List<Action> actions = machine.takeActions();
+            if (actions.isEmpty()) {
+                save(List.of());
+                return;
+            }
+            List<Incident> incidents = actions.stream()
+                    .filter(Action.RecordIncident.class::isInstance)
+                    .map(action -> incident((Action.RecordIncident) action))
+                    .toList();
+            save(incidents);
+            incidents.forEach(this::record);
             actions.forEach(this::execute);
-            actions = stateMachine.takeActions();
-            save();
+            programs = new UnitPrograms(machine.serving(), context);
+            forgetEndedProcesses();
         }
     }
 
-    /** Writes the present state to the unit's file. */
-    void save() {
+    private void save(List<Incident> incidents) {
         try {
-            file.write(new UnitFile.Content(
-                    stateMachine.toRecord(), ports, claim, slot, secondProcess.current(), memoryRecovery.toRecord()));
+            file.write(machine.toContent(incidents));
         } catch (IOException e) {
             LOG.error("cannot write the state of {}; the next keeper process will not know it", unit(), e);
         }
     }
 
     private void execute(Action action) {
-        if (action instanceof Action.RecordIncident incident) {
-            recordIncident(incident.type(), unit() + "." + incident.start(), incident.text());
-        } else if (action instanceof Action.Start start) {
-            startProcess(start.number());
-        } else if (action instanceof Action.Register register) {
-            instances.register(ownProcess(), register.up() ? InstanceStatus.UP : InstanceStatus.DOWN);
-        } else if (action instanceof Action.Drain) {
-            instances.register(ownProcess(), InstanceStatus.DRAINING);
-        } else if (action instanceof Action.Deregister) {
-            claim = "";
-            instances.deregister(slot);
-        } else if (action instanceof Action.Stop) {
-            stopProcess();
-        } else if (action instanceof Action.Kill) {
-            kill();
-        } else if (action instanceof Action.DumpAndKill) {
-            dumpAndKill();
+        if (action instanceof Action.OnProcess order) {
+            execute(order.step(), order.process());
+        } else if (action instanceof Action.Diagnose diagnose) {
+            Replacement replacement = diagnose.replacement();
+            whenDone(
+                    observer(replacement.old())
+                            .diagnose(replacement)
+                            .exceptionally(failure -> "the bundle is incomplete: " + failure.getMessage()),
+                    replacement::diagnosed);
         }
     }
 
-    /** Appends an incident to the journal. */
-    void recordIncident(IncidentType type, String id, String text) {
-        LOG.warn("{} {}: {}", type, unit(), text);
-        context.recordIncident(instances.incident(type, id, slot, text));
+    private void execute(Step step, UnitProcess process) {
+        UnitInstances instances = instances(process);
+        switch (step) {
+            case START -> launch(process);
+            case LIST_UP -> instances.register(process.toRecord(), InstanceStatus.UP);
+            case LIST_DOWN -> instances.register(process.toRecord(), InstanceStatus.DOWN);
+            case LIST_DRAINING -> instances.register(process.toRecord(), InstanceStatus.DRAINING);
+            case DEREGISTER -> instances.deregister(process.slot());
+            case SWITCH ->
+                whenDone(
+                        instances.swap(process.slot(), 1 - process.slot()).exceptionally(unknown -> false),
+                        applied -> machine.switched(process, applied, now()));
+            case STOP -> observer(process).driver().stop(machine.processes().size() == 1);
+            case KILL -> observer(process).driver().kill();
+            case DUMP_AND_KILL -> observer(process).driver().dumpAndKill();
+        }
     }
 
-    private void startProcess(long number) {
-        claim = "";
-        killedAfterGrace = false;
-        probes.reset();
+    private void launch(UnitProcess process) {
+        ProcessDriver driver = observer(process).driver();
         try {
-            ports = unitPorts.allocate(ports, false);
-            Process started = programs.start(launchCommand(), ports, slot, number);
-            child = started;
-            var unused = started.onExit().thenAccept(this::childExited);
-            if (manifest.pidFile().isEmpty()) {
-                // If the process has already ended, an id that matches no process stands for it until the exit
-                // callback.
-                ProcessId ended = new ProcessId("", started.pid(), 0);
-                stateMachine.started(context.processes().find(started.pid()).orElse(ended), now());
+            driver.prepare();
+            save(List.of());
+            whenDone(driver.launch(), ended -> observe());
+            if (process.id().isPresent()) {
+                machine.started(process, now());
             }
         } catch (IOException e) {
-            stateMachine.startFailed(String.valueOf(e.getMessage()), now());
+            machine.startFailed(process, String.valueOf(e.getMessage()), now());
         }
     }
 
-    private void stopProcess() {
-        if (!manifest.stop().isEmpty()) {
-            Map<String, Integer> currentPorts = ports;
-            int currentSlot = slot;
-            context.workers().execute(() -> {
-                int exitCode = programs.run(manifest.stop(), currentPorts, currentSlot);
-                LOG.info("{}: the stop command ended with {}", unit(), exitCode);
-            });
-        } else {
-            stateMachine.process().ifPresent(context.signals()::terminate);
-        }
-        exitIfNothingRuns();
-    }
-
-    private void kill() {
-        killedAfterGrace = stateMachine.phase() == Phase.STOPPING;
-        stateMachine.process().ifPresent(context.signals()::killSession);
-        Process starting = child;
-        if (stateMachine.process().isEmpty() && starting != null) {
-            starting.destroyForcibly();
-        }
-        exitIfNothingRuns();
-    }
-
-    /** Ends the unit immediately if no process is known, for example if a daemon never wrote its pid file. */
-    private void exitIfNothingRuns() {
-        if (stateMachine.process().isEmpty() && child == null) {
-            stateMachine.exited(Exit.UNKNOWN, now());
-        }
-    }
-
-    private void dumpAndKill() {
-        Optional<ProcessId> process = stateMachine.process();
-        if (process.isEmpty()) {
-            kill();
-            return;
-        }
-        Path log = log();
-        Path dump = context.data()
-                .resolve("dumps")
-                .resolve(unit() + "." + stateMachine.toRecord().starts() + ".threads");
-        context.workers().execute(() -> {
-            new ThreadDumpWriter(context.processes(), context.signals()).write(process.get(), log, dump);
-            context.signals().killSession(process.get());
+    private void forgetEndedProcesses() {
+        List<UnitProcess> remaining = machine.processes();
+        observers.forEach((process, observer) -> {
+            if (!remaining.contains(process)) {
+                observer.close();
+                process.ports().values().forEach(context.ports()::release);
+            }
         });
+        observers.keySet().retainAll(remaining);
+        remaining.forEach(process -> process.ports().values().forEach(context.ports()::reserve));
     }
 
-    // ---- routes ---------------------------------------------------------------------------------------------------
+    /** Passes a result to the state machine on the event loop. */
+    private <T> void whenDone(CompletableFuture<T> result, Consumer<T> event) {
+        var unused = result.thenAcceptAsync(
+                        value -> {
+                            event.accept(value);
+                            act();
+                        },
+                        context.loop())
+                .exceptionally(failure -> {
+                    if (!(failure.getCause() instanceof RejectedExecutionException)) {
+                        LOG.error("cannot process an event of {}; please report this", unit(), failure);
+                    }
+                    return null;
+                });
+    }
+
+    private Incident incident(Action.RecordIncident action) {
+        UnitProcess serving = machine.serving();
+        return instances(serving).incident(action.type(), unit() + "." + action.name(), serving.slot(), action.text());
+    }
+
+    private void record(Incident incident) {
+        LOG.warn("{} {}: {}", incident.type(), unit(), incident.text());
+        context.recordIncident(incident);
+    }
+
+    private ProcessObserver observer(UnitProcess process) {
+        return observers.computeIfAbsent(process, each -> new ProcessObserver(each, machine, context, this::act));
+    }
+
+    private UnitInstances instances(UnitProcess process) {
+        return new UnitInstances(process.manifest(), registry, context.namespace());
+    }
+
+    private Instant now() {
+        return context.clock().instant();
+    }
 
     /** The unit in its role as a proxy that reads route files. */
     private final class RouteProxy implements Routes.Proxy {
         @Override
         public Routes.Check check() {
-            return programs.check(ports, slot);
+            return programs.check();
         }
 
         @Override
         public int reload() {
-            return manifest.reload().isEmpty() ? 0 : programs.run(manifest.reload(), ports, slot);
+            return programs.reloadUnchecked();
         }
 
         @Override
         public boolean isRunning() {
-            return isServing();
+            return machine.serving().isServing();
+        }
+
+        @Override
+        public boolean lacksOwnInstance(Manifest.Route route, ServiceSnapshot list) {
+            return registry.lacksOwnInstance(
+                    route.namespace().isEmpty() ? context.namespace() : route.namespace(), route.service(), list);
         }
 
         @Override
         public void routesRejected(String reason) {
-            recordIncident(IncidentType.ROUTES_KEPT_BACK, unit() + ".routes", reason);
+            record(incident(new Action.RecordIncident(IncidentType.ROUTES_KEPT_BACK, "routes", reason)));
         }
-    }
-
-    // ---- operations for the memory recovery -----------------------------------------------------------------------
-
-    /** The launch command of the manifest with the memory sizes that earlier recoveries found. */
-    LaunchCommand launchCommand() {
-        return programs.launchCommand(memoryRecovery.sizes());
-    }
-
-    /** Whether the unit has a fixed port, so that two of its processes cannot run at the same time. */
-    boolean hasFixedPort() {
-        return unitPorts.hasFixedPort();
-    }
-
-    boolean isServing() {
-        return stateMachine.phase() == Phase.READY || stateMachine.phase() == Phase.UNREADY;
-    }
-
-    boolean isPaused() {
-        return stateMachine.toRecord().pausedUntil() > now().toEpochMilli();
-    }
-
-    /** Whether no process runs because an operator stopped the unit or the keeper gave it up. */
-    boolean isStoppedOrGivenUp() {
-        UnitRecord record = stateMachine.toRecord();
-        return stateMachine.phase() == Phase.DOWN && (record.gaveUp() || !record.wanted());
-    }
-
-    boolean isAdopted() {
-        return child == null;
-    }
-
-    /** Whether the processes have swapped roles, so that the second process is the old one. */
-    boolean isSwapped() {
-        return swapped;
-    }
-
-    Optional<ProcessId> process() {
-        return stateMachine.process();
-    }
-
-    /** Starts a second process and registers it as DOWN. Returns whether it started. */
-    boolean startSecondProcess(LaunchCommand command) {
-        swapped = swapped && secondProcess.current() != null;
-        return secondProcess.start(
-                command, stateMachine.toRecord().starts() + 1, 1 - slot, this::save, this::childExited);
-    }
-
-    /** Probes the readiness of the second process if the next probe is due. */
-    void probeReplacement(Runnable onReady) {
-        secondProcess.probe(now(), onReady);
-    }
-
-    /** Sets the second process to UP and the unit's own process to DRAINING, in one batch. */
-    CompletableFuture<EventType> swapRegistrations() {
-        return instances.swap(1 - slot, slot);
-    }
-
-    /** Swaps the roles of the unit's own process and the second process. */
-    void swapProcesses() {
-        ReplacementProcess.UnitProcess next =
-                secondProcess.swapWith(new ReplacementProcess.UnitProcess(ownProcess(), child));
-        child = next.child();
-        slot = next.record().slot();
-        claim = next.record().claim();
-        ports = next.record().ports();
-        swapped = !swapped;
-        probes.reset();
-        stateMachine.replacedBy(
-                Objects.requireNonNull(next.record().process()), next.record().start(), now());
-        save();
-    }
-
-    void registerAsUp() {
-        instances.register(ownProcess(), InstanceStatus.UP);
-    }
-
-    void killSecondProcess() {
-        secondProcess.kill();
-    }
-
-    // ---- results of registrations ---------------------------------------------------------------------------------
-
-    @Override
-    public void registered(long start, String newClaim) {
-        if (start == stateMachine.toRecord().starts()) {
-            claim = newClaim;
-            save();
-        } else if (secondProcess.registered(start, newClaim)) {
-            save();
-        }
-    }
-
-    @Override
-    public void notRegistered(long start, String reason) {
-        recordIncident(IncidentType.NOT_LISTED, unit() + "." + start, reason);
-    }
-
-    private ProcessRecord ownProcess() {
-        return new ProcessRecord(
-                stateMachine.toRecord().starts(), slot, stateMachine.process().orElse(null), ports, claim);
-    }
-
-    private Instant now() {
-        return context.clock().instant();
     }
 }

@@ -22,38 +22,22 @@ final class UnitPorts {
         this.ports = ports;
     }
 
-    /** Whether the unit has a fixed port, so that two of its processes cannot run at the same time. */
-    boolean hasFixedPort() {
-        return addresses.stream().anyMatch(address -> address.port().isPresent());
-    }
-
     /** Returns the previous ports if they are still free or the unit itself is running, otherwise new ones. */
     Map<String, Integer> allocate(Map<String, Integer> previous, boolean running) throws IOException {
         Map<String, Integer> allocated = new HashMap<>();
         for (Address address : addresses) {
             Integer previousPort = previous.get(address.name());
-            int port = address.port().isPresent()
-                    ? address.port().getAsInt()
-                    : previousPort != null && (running || PortAllocator.isFree(previousPort))
-                            ? previousPort
-                            : ports.allocate();
+            int port = previousPort != null
+                            && (running || (address.port().isEmpty() && PortAllocator.isFree(previousPort)))
+                    ? previousPort
+                    : newPort(address);
             ports.reserve(port);
             allocated.put(address.name(), port);
         }
         return Map.copyOf(allocated);
     }
 
-    /** Allocates unused ports for a second process. */
-    Map<String, Integer> allocateNew() throws IOException {
-        Map<String, Integer> allocated = new HashMap<>();
-        for (Address address : addresses) {
-            allocated.put(address.name(), ports.allocate());
-        }
-        return Map.copyOf(allocated);
-    }
-
-    /** Makes the ports available again. */
-    void release(Map<String, Integer> allocated) {
-        allocated.values().forEach(ports::release);
+    private int newPort(Address address) throws IOException {
+        return address.port().isPresent() ? address.port().getAsInt() : ports.allocate();
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Probes the readiness and liveness of a unit's processes at the intervals of its manifest. Without probes in the
+ * Probes the readiness and liveness of one process at the intervals of its manifest. Without probes in the
  * manifest, only a stopped process (SIGSTOP) counts as hung. Confined to the keeper's event loop.
  */
 final class UnitProbes {
@@ -29,7 +29,6 @@ final class UnitProbes {
 
     private final PeriodicProbe ready;
     private final PeriodicProbe alive;
-    private final PeriodicProbe replacementReady;
 
     /** Receives the results. */
     interface Listener {
@@ -46,20 +45,8 @@ final class UnitProbes {
         this.startProbe = manifest.ready().or(manifest::alive);
         this.started = new PeriodicProbe(startProbe.orElse(NOT_STOPPED), context.loop());
         this.ready = new PeriodicProbe(startProbe.orElse(NOT_STOPPED), context.loop());
-        this.replacementReady = new PeriodicProbe(startProbe.orElse(NOT_STOPPED), context.loop());
         this.alive = new PeriodicProbe(manifest.alive().orElse(NOT_STOPPED), context.loop());
-    }
-
-    /** Prepares the probes for a new process. */
-    void reset() {
         started.reset(true);
-        ready.reset(false);
-        alive.reset(false);
-    }
-
-    /** Prepares the probe for a new second process. */
-    void resetReplacement() {
-        replacementReady.reset(true);
     }
 
     /** Runs the probes that apply to this phase and are due. */
@@ -86,15 +73,6 @@ final class UnitProbes {
             }
             case DOWN, DRAINING, STOPPING, HUNG -> {}
         }
-    }
-
-    /** Probes the readiness of the second process, if this is due. */
-    void probeReplacement(Map<String, Integer> ports, Instant now, Runnable onReady) {
-        replacementReady.probeIfDue(now, () -> run(startProbe, ports), result -> {
-            if (result.success()) {
-                onReady.run();
-            }
-        });
     }
 
     private CompletableFuture<Boolean> run(Optional<Probe> probe, ProcessId process, Map<String, Integer> ports) {

@@ -6,11 +6,8 @@ import dev.muster.keeper.edge.Routes;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.memory.LaunchCommand;
-import dev.muster.keeper.memory.MemoryOption;
-import dev.muster.keeper.memory.MemorySizing;
 import dev.muster.keeper.memory.MemoryWatch;
 import dev.muster.keeper.process.Launcher;
-import dev.muster.keeper.process.ProcessId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,17 +18,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Starts the programs that a unit's manifest defines, and finds running processes of earlier starts. Confined to the
- * keeper's event loop, except {@link #run} and {@link #check}, which worker threads call.
- */
+/** Starts the programs of a manifest with the ports and the log of one process. Immutable. */
 final class UnitPrograms {
     private static final Logger LOG = LoggerFactory.getLogger(UnitPrograms.class);
 
@@ -40,50 +32,41 @@ final class UnitPrograms {
 
     private final Manifest manifest;
     private final KeeperContext context;
-    private final List<Path> logs;
+    private final Map<String, Integer> ports;
+    private final Path log;
 
-    UnitPrograms(Manifest manifest, KeeperContext context) {
-        this.manifest = manifest;
+    UnitPrograms(UnitProcess process, KeeperContext context) {
+        this.manifest = process.manifest();
         this.context = context;
-        this.logs = Stream.of(0, 1)
-                .map(slot -> context.data().resolve("logs").resolve(UnitInstances.name(manifest.unit(), slot) + ".log"))
-                .toList();
+        this.ports = process.ports();
+        this.log = context.log(manifest.unit(), process.slot());
     }
 
-    /** The log file of the process in this slot. */
-    Path log(int slot) {
-        return logs.get(slot);
-    }
-
-    /** The launch command of the manifest with minimum memory sizes. */
-    LaunchCommand launchCommand(Map<MemoryOption, Long> sizes) {
-        List<String> argv = new ArrayList<>(manifest.argv());
+    /** Starts the process itself, with the value of {@link Launcher#MARK_VARIABLE}. */
+    Process start(LaunchCommand command, String marker) throws IOException {
+        List<String> argv = new ArrayList<>(command.argv());
         if (argv.get(0).endsWith("/java")) {
             argv.addAll(1, MemoryWatch.jvmOptions());
         }
-        LaunchCommand command = new LaunchCommand(argv, manifest.environment());
-        for (var size : sizes.entrySet()) {
-            command = MemorySizing.withMinimum(command, size.getKey(), size.getValue());
-        }
-        return command;
+        return launch(new LaunchCommand(argv, command.environment()), log, marker);
     }
 
-    /** Starts the unit's process. The number of the start identifies the process for {@link #findMarked}. */
-    Process start(LaunchCommand command, Map<String, Integer> ports, int slot, long start) throws IOException {
-        return launch(command, ports, log(slot), marker(start));
+    /** Runs the reload command, if there is one, and returns its exit code. */
+    int reloadUnchecked() {
+        return manifest.reload().isEmpty() ? 0 : run(manifest.reload());
     }
 
     /**
      * Runs another command of the manifest and returns its exit code, or -1 if it did not run or was killed. The
      * timeout is one minute, or the unit's grace period if that is longer.
      */
-    int run(List<String> argv, Map<String, Integer> ports, int slot) {
-        return run(argv, ports, log(slot));
+    int run(List<String> argv) {
+        return run(argv, log);
     }
 
-    private int run(List<String> argv, Map<String, Integer> ports, Path output) {
+    private int run(List<String> argv, Path output) {
         try {
-            Process command = launch(new LaunchCommand(argv, manifest.environment()), ports, output, "");
+            Process command = launch(new LaunchCommand(argv, manifest.environment()), output, "");
             Duration timeout = manifest.grace().compareTo(COMMAND_TIMEOUT) > 0 ? manifest.grace() : COMMAND_TIMEOUT;
             if (command.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 return command.exitValue();
@@ -104,21 +87,17 @@ final class UnitPrograms {
      * Runs the check command. Its output is part of the result and is also appended to the unit's log. Without a command, everything
      * passes.
      */
-    Routes.Check check(Map<String, Integer> ports, int slot) {
+    Routes.Check check() {
         if (manifest.check().isEmpty()) {
             return new Routes.Check(0, "");
         }
-        Path outputFile = log(slot).resolveSibling(manifest.unit() + ".check");
+        Path outputFile = log.resolveSibling(manifest.unit() + ".check");
         try {
             Files.deleteIfExists(outputFile);
-            int exitCode = run(manifest.check(), ports, outputFile);
+            int exitCode = run(manifest.check(), outputFile);
             String output = Files.exists(outputFile) ? Files.readString(outputFile, StandardCharsets.ISO_8859_1) : "";
             Files.writeString(
-                    log(slot),
-                    output,
-                    StandardCharsets.ISO_8859_1,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND);
+                    log, output, StandardCharsets.ISO_8859_1, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             String line = output.strip().replaceAll("\\s*\\n\\s*", "; ");
             return new Routes.Check(
                     exitCode, line.length() > MAX_REASON_CHARS ? line.substring(0, MAX_REASON_CHARS) : line);
@@ -128,21 +107,20 @@ final class UnitPrograms {
     }
 
     /** Runs the check command and then the reload command. The future returns a message about the outcome. */
-    CompletableFuture<String> reload(Map<String, Integer> ports, int slot) {
+    CompletableFuture<String> reload() {
         String unit = manifest.unit();
         if (manifest.reload().isEmpty()) {
             return CompletableFuture.failedFuture(
                     new IllegalArgumentException(unit + " has no reload command (expected: one with reload)"));
         }
-        Map<String, Integer> currentPorts = Map.copyOf(ports);
         return CompletableFuture.supplyAsync(
                 () -> {
-                    Routes.Check check = check(currentPorts, slot);
+                    Routes.Check check = check();
                     if (check.exitCode() != 0) {
                         throw new IllegalArgumentException("the check of " + unit
                                 + " failed, so it was not reloaded; see its log: " + check.output());
                     }
-                    int exitCode = run(manifest.reload(), currentPorts, slot);
+                    int exitCode = run(manifest.reload());
                     if (exitCode != 0) {
                         throw new IllegalArgumentException(
                                 "the reload of " + unit + " ended with " + exitCode + "; see its log");
@@ -152,30 +130,7 @@ final class UnitPrograms {
                 context.workers());
     }
 
-    /** Finds the process of a start whose process id was never stored. */
-    Optional<ProcessId> findMarked(long start) {
-        return context.processes().findMarked(Launcher.MARK_VARIABLE + "=" + marker(start));
-    }
-
-    /** Finds the process that the unit's pid file names. */
-    Optional<ProcessId> findByPidFile() {
-        return manifest.pidFile().flatMap(pidFile -> {
-            try {
-                return context.processes()
-                        .find(Long.parseLong(Files.readString(pidFile).strip()));
-            } catch (IOException | NumberFormatException e) {
-                // The file does not exist yet or is incomplete.
-                return Optional.empty();
-            }
-        });
-    }
-
-    private String marker(long start) {
-        return context.journal().name() + "/" + manifest.unit() + "/" + start;
-    }
-
-    private Process launch(LaunchCommand command, Map<String, Integer> ports, Path output, String marker)
-            throws IOException {
+    private Process launch(LaunchCommand command, Path output, String marker) throws IOException {
         Map<String, String> environment = new HashMap<>();
         command.environment().forEach((name, value) -> environment.put(name, Template.fill(value, ports)));
         environment.put("MUSTER_UNIT", manifest.unit());

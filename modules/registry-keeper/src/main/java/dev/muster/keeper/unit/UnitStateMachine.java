@@ -1,542 +1,348 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
-import dev.muster.keeper.manifest.Kind;
+import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.MemoryOption;
+import dev.muster.keeper.memory.Observation;
 import dev.muster.keeper.process.Exit;
-import dev.muster.keeper.process.ProcessId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one unit. It receives events and returns actions. The caller supplies time and randomness, and
- * the class has no side effects, so tests can simulate long histories.
- *
- * <p>A unit that ends unexpectedly is restarted: at first immediately, then with exponential backoff, until its restart
- * budget is used up. The unit is then given up: the state machine retries at long intervals and without an incident for
- * each attempt, because a missing address, name or disk may become available later. This state ends when the unit has
- * run for a whole budget window, or when the host reboots. If the budget is 0, only an operator can restart the unit.
- *
- * <p>A node of the registry that refuses its data folder is given up at once, and not retried: the operator needs the
- * folder, which each start locks. The next keeper process tries it once more.
- *
- * <p>No transition waits for the registry. Not thread-safe.
+ * All decisions about one unit. It receives events and collects actions; {@link #tick} has to follow each event. {@link
+ * UnitProcesses} owns the processes, {@link RestartPolicy} says when to start one, and {@link MemoryHealing} when to
+ * replace one. The caller supplies time and randomness, so tests can simulate long histories. No I/O; not thread-safe.
  */
-public final class UnitStateMachine {
-    /** The minimum retry interval of a unit that was given up. A longer maximum backoff takes precedence. */
-    private static final Duration MIN_GAVE_UP_RETRY = Duration.ofSeconds(30);
-
+final class UnitStateMachine {
     /** How {@code muster server} ends if its data is damaged, it was removed, or a standby site has taken over. */
     private static final Exit DATA_REFUSED = new Exit(Exit.Cause.EXIT, 77);
 
-    private final Manifest manifest;
-    private final RandomGenerator random;
+    /** A quick program is ready before its JVM is observed. */
+    private static final Duration FIRST_MOMENTS = Duration.ofSeconds(10);
+
     private final String boot;
     private final List<Action> actions = new ArrayList<>();
+    private final RestartPolicy restarts;
+    private final MemoryHealing memory;
+    private final UnitProcesses processes;
 
-    private boolean shouldRun;
-    private Phase phase;
-    private long starts;
-    private @Nullable ProcessId process;
-    private List<Instant> restarts;
-    private boolean gaveUp;
+    /** Processes with a lower start number are adopted. */
+    private final long firstOwnStart;
+
+    private boolean wanted;
     private Instant pausedUntil;
-    private @Nullable String cause;
 
-    private Instant since = Instant.EPOCH;
-    private Instant nextStart = Instant.EPOCH;
-    /** The end of the process that is being restarted. Not null while an AFTER incident is missing. */
-    private @Nullable Instant endedAt;
-    /** Whether this keeper has started or adopted the unit. From then on, restarts do not wait for dependencies. */
-    private boolean startedOrAdopted;
+    /** Whether this keeper has started or adopted the unit. From then on, starts do not wait for dependencies. */
+    private boolean hasRun;
 
-    private UnitStateMachine(Manifest manifest, UnitRecord record, String boot, RandomGenerator random) {
-        this.manifest = manifest;
-        this.random = random;
-        this.boot = boot;
-        shouldRun = record.wanted();
-        phase = record.phase();
-        starts = record.starts();
-        process = record.process();
-        boolean rebooted = !boot.equals(record.boot());
-        restarts = rebooted
-                ? List.of()
-                : record.restarts().stream().map(Instant::ofEpochMilli).toList();
-        gaveUp = record.gaveUp() && (!rebooted || manifest.restart().budget() == 0);
-        pausedUntil = Instant.ofEpochMilli(record.pausedUntil());
-        cause = record.cause();
-    }
+    /** A starting process that got a growth in place of the operator's size. Its start is repeated, and is no failure. */
+    private @Nullable UnitProcess missized;
 
-    /**
-     * Resumes from the state that the previous keeper process stored.
-     *
-     * @param running the running process of the unit; null if there is none
-     * @param boot the boot id of the host
-     */
-    public static UnitStateMachine resume(
-            Manifest manifest,
-            UnitRecord record,
-            @Nullable ProcessId running,
-            String boot,
-            Instant now,
-            RandomGenerator random) {
-        UnitStateMachine machine = new UnitStateMachine(manifest, record, boot, random);
-        if (running == null) {
-            machine.processNotFound(now);
-        } else {
-            machine.adopt(running, now);
-        }
-        return machine;
-    }
-
-    private void processNotFound(Instant now) {
-        boolean wasRunning = phase != Phase.DOWN && phase != Phase.DRAINING && phase != Phase.STOPPING;
-        if (phase != Phase.DOWN) {
-            // The session of the previous keeper may still have the unit registered.
-            actions.add(new Action.Register(false));
-        }
-        process = null;
-        enterPhase(Phase.DOWN, now);
-        if (wasRunning && shouldRun) {
-            scheduleRestart("ended while no keeper ran", now);
-        }
-    }
-
-    private void adopt(ProcessId running, Instant now) {
-        process = running;
-        startedOrAdopted = true;
-        switch (phase) {
-            // Found by its environment variable: the previous keeper ended before it stored the start.
-            case DOWN -> enterPhase(Phase.STARTING, now);
-            case READY -> {
-                enterPhase(Phase.READY, now);
-                actions.add(new Action.Register(true));
-            }
-            case UNREADY -> {
-                enterPhase(Phase.UNREADY, now);
-                actions.add(new Action.Register(false));
-            }
-            case STARTING -> enterPhase(Phase.STARTING, now);
-            case DRAINING, STOPPING -> stopNow(now);
-            case HUNG -> {
-                enterPhase(Phase.HUNG, now);
-                actions.add(new Action.Kill());
-            }
-        }
+    /** Continues from the unit's file. The caller reports each stored process as {@link #adopted} or {@link #vanished}. */
+    UnitStateMachine(Manifest manifest, UnitFile.Content stored, HostFacts host, Instant now) {
+        boot = host.boot();
+        restarts = new RestartPolicy(manifest, stored.memo(), host, actions::add, now);
+        memory = new MemoryHealing(manifest, stored.memory(), host, actions::add, now);
+        processes = new UnitProcesses(manifest, stored, memory.grown()::sizes, actions::add, now);
+        firstOwnStart = processes.nextStart();
+        wanted = stored.memo().wanted();
+        pausedUntil = Instant.ofEpochMilli(stored.memo().pausedUntil());
     }
 
     /** Removes and returns the pending actions, in execution order. */
-    public List<Action> takeActions() {
+    List<Action> takeActions() {
         List<Action> due = List.copyOf(actions);
         actions.clear();
         return due;
     }
 
-    /** The state to store on disk before the pending actions are executed. */
-    public UnitRecord toRecord() {
+    /** The state to store before the pending actions are executed, with the incidents among them. */
+    UnitFile.Content toContent(List<Incident> incidents) {
+        List<UnitProcess> all = processes.all();
+        UnitProcess first = all.get(0);
+        ProcessRecord record = first.toRecord();
+        return new UnitFile.Content(
+                toRecord(first.phase()),
+                record.ports(),
+                record.claim(),
+                record.slot(),
+                all.size() > 1 ? all.get(1).toRecord() : null,
+                memory.toRecord(first.error().mark().counts()),
+                record.details(),
+                processes.replacement().map(Replacement::toRecord).orElse(null),
+                incidents);
+    }
+
+    /** The state for operators. */
+    UnitRecord summary() {
+        return toRecord(serving() == missized ? Phase.STARTING : serving().phase());
+    }
+
+    private UnitRecord toRecord(Phase phase) {
+        UnitProcess process = serving();
+        Optional<String> cause =
+                process.failure().filter(hung -> phase == Phase.HUNG).or(restarts::cause);
         return new UnitRecord(
-                shouldRun,
+                wanted,
                 phase,
-                starts,
-                process,
-                restarts.stream().map(Instant::toEpochMilli).toList(),
-                gaveUp,
+                process.start(),
+                phase == Phase.DOWN ? null : process.id().orElse(null),
+                restarts.recent(),
+                restarts.hasGivenUp(),
                 pausedUntil.toEpochMilli(),
-                cause,
+                cause.orElse(null),
                 boot);
     }
 
-    public Phase phase() {
-        return phase;
+    /** See {@link UnitProcesses#serving}. */
+    UnitProcess serving() {
+        return processes.serving();
     }
 
-    /** The time at which the unit entered its present phase. */
-    public Instant since() {
-        return since;
+    /** See {@link UnitProcesses#all}. */
+    List<UnitProcess> processes() {
+        return processes.all();
     }
 
-    /** The process of the unit, if it is known. */
-    public Optional<ProcessId> process() {
-        return Optional.ofNullable(process);
+    /** The grown sizes for the next start. */
+    Map<MemoryOption, Long> grownSizes() {
+        return memory.grown().sizes();
     }
 
-    /** The number of the present start, or of the next one if the process has ended or is being ended. */
-    public long wantedStart() {
-        return switch (phase) {
-            case STARTING, READY, UNREADY -> starts;
-            case DOWN, DRAINING, STOPPING, HUNG -> starts + 1;
-        };
+    /** The number of the start whose process serves when all decisions are carried out. */
+    long wantedStart() {
+        return processes.all().stream()
+                .filter(process -> process.isActive() || process == missized)
+                .map(UnitProcess::start)
+                .findFirst()
+                .orElse(processes.nextStart());
     }
 
-    // ---- events ---------------------------------------------------------------------------------------------------
+    // ---- events
+    // ------------------------------------------------------------------------------------------------------
 
     /**
-     * Handles expired timeouts and due restarts.
+     * Takes all steps that are due.
      *
      * @param mayStart whether all units that this one depends on are ready. It only affects the first start under a
-     *     keeper, because no unit runs after a reboot. Later restarts do not wait for dependencies
+     *     keeper, because no unit runs after a reboot
      */
-    public void tick(boolean mayStart, Instant now) {
-        switch (phase) {
-            case DOWN -> {
-                if (shouldRun && !needsOperator() && !now.isBefore(nextStart)) {
-                    startIfDue(mayStart, now);
-                }
-            }
-            case STARTING -> {
-                if (hasElapsed(manifest.start(), now)) {
-                    cause = "not ready within " + format(manifest.start());
-                    hang(now);
-                }
-            }
-            case DRAINING -> {
-                if (hasElapsed(manifest.drain(), now)) {
-                    stopNow(now);
-                }
-            }
-            case STOPPING, HUNG -> {
-                if (hasElapsed(manifest.grace(), now)) {
-                    enterPhase(phase, now);
-                    actions.add(new Action.Kill());
-                }
-            }
-            case READY -> {
-                if (gaveUp && hasElapsed(manifest.restart().window(), now)) {
-                    recovered();
-                }
-            }
-            case UNREADY -> {}
+    void tick(boolean mayStart, Instant now) {
+        boolean paused = now.isBefore(pausedUntil);
+        UnitProcess current = processes.current();
+        memory.tick(now);
+        restarts.tick(current, now);
+        if (!paused && current.isServing() && processes.replacement().isEmpty()) {
+            heal(current, now);
+        } else if (!paused
+                && current.phase() == Phase.STARTING
+                && current.error().endsTheStart(now)) {
+            failed(current, "a memory error during the start", now);
+        }
+        processes.tick(now);
+        if (current.phase() == Phase.DOWN && restarts.needsOperator()) {
+            processes.fail("given up; the next start gets the new size");
+        } else if (current.phase() == Phase.DOWN && wanted && (hasRun || mayStart) && restarts.isDue(paused, now)) {
+            hasRun = true;
+            restarts.starting(processes.nextStart());
+            processes.start(processes.nextStart(), now);
         }
     }
 
-    /** Whether only an operator can restart the unit. */
-    private boolean needsOperator() {
-        return gaveUp && manifest.restart().budget() == 0;
+    void adopted(UnitProcess process) {
+        hasRun = true;
+        process.adopted();
     }
 
-    private void startIfDue(boolean mayStart, Instant now) {
-        if (cause != null && now.isBefore(pausedUntil)) {
-            return;
+    /** A stored process has ended while no keeper ran. */
+    void vanished(UnitProcess process, Instant now) {
+        if (process.phase() == Phase.STARTING && process.id().isEmpty()) {
+            // Most likely the previous keeper has not launched it, so this is no failure.
+            process.retire(now);
         }
-        if (!startedOrAdopted && !mayStart) {
-            return;
-        }
-        startedOrAdopted = true;
-        starts++;
-        enterPhase(Phase.STARTING, now);
-        if (cause != null && !gaveUp) {
-            recordIncident(
-                    IncidentType.before(manifest.kind()),
-                    starts,
-                    cause + "; starting again, " + restarts.size() + " of "
-                            + manifest.restart().budget() + " in "
-                            + format(manifest.restart().window()));
-            endedAt = endedAt == null ? now : endedAt;
-        }
-        actions.add(new Action.Start(starts));
+        boolean wasActive = process.isActive();
+        process.vanished(now);
+        afterEnd(process, wasActive, now).ifPresent(reason -> scheduleRestart(reason, now));
     }
 
-    /** The process has started. */
-    public void started(ProcessId running, Instant now) {
-        process = running;
-        if (manifest.ready().isEmpty() && manifest.alive().isEmpty()) {
-            readinessProbed(true, now);
+    void started(UnitProcess process, Instant now) {
+        process.publish();
+        if (!process.hasProbe()) {
+            readinessProbed(process, true, now);
         }
     }
 
-    /** The process could not be started. */
-    public void startFailed(String reason, Instant now) {
-        endedUnexpectedly(reason, now);
+    void startFailed(UnitProcess process, String problem, Instant now) {
+        ended(process, problem, now).ifPresent(reason -> scheduleRestart(reason, now));
     }
 
-    /** The unit accepts requests or does not, after applying the failure threshold of its readiness probe. */
-    public void readinessProbed(boolean ready, Instant now) {
-        if (ready && (phase == Phase.STARTING || phase == Phase.UNREADY)) {
-            boolean initial = phase == Phase.STARTING;
-            enterPhase(Phase.READY, now);
-            actions.add(new Action.Register(true));
-            if (initial) {
-                recordRestarted(now);
-            }
-        } else if (!ready && phase == Phase.READY) {
-            enterPhase(Phase.UNREADY, now);
-            actions.add(new Action.Register(false));
+    /** The process accepts requests or does not, after applying the failure threshold of its readiness probe. */
+    void readinessProbed(UnitProcess process, boolean ready, Instant now) {
+        if (ready && process.phase() == Phase.STARTING && memory.grown().yieldTo(process)) {
+            repeatStart(process, now);
+        }
+        if (processes.probed(process, ready, now) && ready) {
+            restarts.ready(process, now);
         }
     }
 
-    private void recordRestarted(Instant now) {
-        Instant ended = endedAt;
-        if (ended != null) {
-            ProcessId running = process;
-            recordIncident(
-                    IncidentType.after(manifest.kind()),
-                    starts,
-                    "OK: pid " + (running == null ? "unknown" : running.pid()) + ", ready "
-                            + Duration.between(ended, now).toMillis() + " ms after the end");
+    /** What the watch of a JVM has found. The last observation precedes {@link #hung} and {@link #exited}. */
+    void observed(UnitProcess process, Observation observation, Instant now) {
+        process.observed(observation, now);
+        if (processes.isReplacing(process)) {
+            var unused = process.error().take();
+        } else if (observation.sizesRefused() && !process.sizes().isEmpty()) {
+            memory.grown().clear();
+            repeatStart(process, now);
+        } else if (process.isJvmCertain(now) && memory.grown().yieldTo(process)) {
+            repeatStart(process, now);
         }
-        endedAt = null;
-        cause = null;
     }
 
-    /** The second process of the unit has taken over. */
-    public void replacedBy(ProcessId by, long start, Instant now) {
-        process = by;
-        starts = start;
-        cause = null;
-        endedAt = null;
-        enterPhase(Phase.READY, now);
+    /** A process that is adopted, or may be established, keeps the wrong size until its next start. */
+    private void repeatStart(UnitProcess process, Instant now) {
+        if (process.start() >= firstOwnStart && process.phase() == Phase.STARTING) {
+            missized = process;
+            process.retire(now);
+        } else if (process.start() >= firstOwnStart
+                && process == processes.current()
+                && now.isBefore(process.since().plus(FIRST_MOMENTS))) {
+            process.retire(now);
+        }
     }
 
     /** The failure threshold of the liveness probe is reached. */
-    public void hung(String reason, Instant now) {
-        if (phase != Phase.READY && phase != Phase.UNREADY) {
-            return;
-        }
-        if (now.isBefore(pausedUntil)) {
-            readinessProbed(false, now);
-            return;
-        }
-        cause = "hung: " + reason;
-        actions.add(new Action.Register(false));
-        if (!gaveUp) {
-            recordIncident(IncidentType.PROCESS_HUNG, starts + 1, reason);
-        }
-        hang(now);
-    }
-
-    private void hang(Instant now) {
-        enterPhase(Phase.HUNG, now);
-        actions.add(new Action.DumpAndKill());
-    }
-
-    /** The process has ended. */
-    public void exited(Exit exit, Instant now) {
-        ProcessId gone = process;
-        String pid = gone == null ? "" : " (pid " + gone.pid() + ")";
-        switch (phase) {
-            case DOWN -> {}
-            case DRAINING, STOPPING -> {
-                process = null;
-                actions.add(new Action.Deregister());
-                enterPhase(Phase.DOWN, now);
-                nextStart = now;
-            }
-            case HUNG -> endedUnexpectedly((cause == null ? "hung" : cause) + pid, now);
-            case STARTING, READY, UNREADY -> {
-                if (manifest.isRegistryNode() && exit.equals(DATA_REFUSED)) {
-                    endedForGood(exit + pid, now);
-                } else {
-                    endedUnexpectedly(exit + pid, now);
-                }
-            }
+    void hung(UnitProcess process, String reason, Instant now) {
+        if (process.isServing() && now.isBefore(pausedUntil)) {
+            readinessProbed(process, false, now);
+        } else if (process.isServing()) {
+            hang(process, "hung: " + reason, now);
+            restarts.hung(reason, processes.nextStart());
         }
     }
 
-    /** Handles an end that no operator requested. */
-    private void endedUnexpectedly(String reason, Instant now) {
-        ended(reason, now);
-        if (shouldRun) {
-            scheduleRestart(reason, now);
+    /** The process {@linkplain UnitProcess#isOverdue is overdue}. */
+    void timedOut(UnitProcess process, Instant now) {
+        if (process.isOverdue(now)) {
+            hang(
+                    process,
+                    "not ready within "
+                            + RestartPolicy.format(process.manifest().start()),
+                    now);
         }
     }
 
-    private void endedForGood(String reason, Instant now) {
-        ended(reason, now);
-        String text = reason + "; the node refuses its data and is not started again until an operator starts it";
-        if (!gaveUp) {
-            recordIncident(IncidentType.GAVE_UP, starts + 1, text);
-        }
-        cause = text;
-        gaveUp = true;
-        endedAt = null;
-        nextStart = Instant.MAX;
+    /** See {@link UnitProcesses#switched}. */
+    void switched(UnitProcess process, boolean applied, Instant now) {
+        processes.switched(process, applied, now);
     }
 
-    private void ended(String reason, Instant now) {
-        boolean outcomeMissing = endedAt != null && phase != Phase.READY && phase != Phase.UNREADY;
-        process = null;
-        actions.add(new Action.Deregister());
-        if (outcomeMissing) {
-            recordIncident(IncidentType.after(manifest.kind()), starts, "FAILED: " + reason);
+    /** The process has ended, and so have those that it has left behind. */
+    void exited(UnitProcess process, Exit exit, Instant now) {
+        boolean refusesData = process.isActive() && process.manifest().isRegistryNode() && exit.equals(DATA_REFUSED);
+        boolean known = process.id().isPresent();
+        ended(process, (known ? "" : "the start: ") + exit, now)
+                .map(reason -> known ? reason + " (pid " + process.pid() + ")" : reason)
+                .ifPresent(reason -> {
+                    if (refusesData) {
+                        restarts.abandon(reason);
+                        restarts.dataRefused(reason, processes.nextStart());
+                    } else {
+                        scheduleRestart(reason, now);
+                    }
+                });
+    }
+
+    private void hang(UnitProcess process, String reason, Instant now) {
+        process.hang(reason, now);
+        failed(process, reason, now);
+    }
+
+    private Optional<String> ended(UnitProcess process, String reason, Instant now) {
+        boolean wasActive = process.isActive();
+        process.ended(reason, now);
+        return afterEnd(process, wasActive, now);
+    }
+
+    /** Returns the reason if a failure has left the unit without a process. */
+    private Optional<String> afterEnd(UnitProcess process, boolean wasActive, Instant now) {
+        if (wasActive) {
+            failed(process, process.failure().orElseThrow(), now);
         }
-        enterPhase(Phase.DOWN, now);
+        if (processes.remove(process)) {
+            return Optional.empty();
+        }
+        if (process == missized) {
+            processes.start(process.start(), now);
+        } else if (process.failure().isEmpty()) {
+            restarts.abandon("stopped after a memory error");
+        }
+        return process.failure();
+    }
+
+    private void failed(UnitProcess process, String reason, Instant now) {
+        processes.failed(process, reason + process.error().note(), now);
+        if (process == processes.current() && processes.replacement().isEmpty()) {
+            process.error().reconsider(now);
+            heal(process, now);
+        }
+    }
+
+    private void heal(UnitProcess process, Instant now) {
+        process.error()
+                .take()
+                .filter(error -> process.isServing() || !error.early())
+                .ifPresent(error -> memory.decide(process, error, now)
+                        .ifPresentOrElse(processes::begin, () -> process.error().refused(error)));
     }
 
     private void scheduleRestart(String reason, Instant now) {
-        cause = reason;
-        if (gaveUp) {
-            nextStart = now.plus(gaveUpRetryDelay());
-            return;
-        }
-        endedAt = now;
-        if (manifest.kind() == Kind.TECHNICAL) {
-            recordIncident(IncidentType.PROCESS_PID_IS_NOT_ALIVE, starts + 1, reason);
-        }
-        Instant from = now.minus(manifest.restart().window());
-        List<Instant> recentRestarts = new ArrayList<>(
-                restarts.stream().filter(restart -> restart.isAfter(from)).toList());
-        if (recentRestarts.size() >= manifest.restart().budget()) {
-            restarts = List.copyOf(recentRestarts);
-            giveUp(reason, now);
-            return;
-        }
-        Duration delay = delay(recentRestarts.size());
-        recentRestarts.add(now);
-        restarts = List.copyOf(recentRestarts);
-        nextStart = now.plus(delay);
-        if (manifest.kind() == Kind.TECHNICAL) {
-            recordIncident(
-                    IncidentType.PROCESS_PID_IS_NOT_ALIVE_ADD_TO_RESTART_LIST, starts + 1, "it should be running");
-        }
-        if (!delay.isZero()) {
-            recordIncident(
-                    IncidentType.CRASH_LOOP_BACKOFF,
-                    starts + 1,
-                    reason + "; waiting " + delay.toMillis() + " ms before start " + recentRestarts.size() + " of "
-                            + manifest.restart().budget());
+        restarts.abandon(reason);
+        if (wanted) {
+            restarts.schedule(reason, processes.nextStart(), now);
         }
     }
 
-    private void giveUp(String reason, Instant now) {
-        recordIncident(
-                IncidentType.GAVE_UP,
-                starts + 1,
-                reason + "; started again " + restarts.size() + " times in "
-                        + format(manifest.restart().window())
-                        + (manifest.restart().budget() == 0
-                                ? ", not started again until an operator starts it"
-                                : ", tried every " + format(maxRetryDelay()) + " from now on"));
-        gaveUp = true;
-        endedAt = null;
-        nextStart = now.plus(gaveUpRetryDelay());
-    }
-
-    /** Records the restart of a unit that was given up and now runs again. */
-    private void recovered() {
-        ProcessId running = process;
-        recordIncident(IncidentType.before(manifest.kind()), starts, "its restart budget was used up; trying again");
-        recordIncident(
-                IncidentType.after(manifest.kind()),
-                starts,
-                "OK: pid " + (running == null ? "unknown" : running.pid()) + ", has run for "
-                        + format(manifest.restart().window()));
-        gaveUp = false;
-        restarts = List.of();
-    }
-
-    private Duration gaveUpRetryDelay() {
-        return withJitter(maxRetryDelay().toMillis());
-    }
-
-    private Duration maxRetryDelay() {
-        Duration max = manifest.restart().most();
-        return max.compareTo(MIN_GAVE_UP_RETRY) > 0 ? max : MIN_GAVE_UP_RETRY;
-    }
-
-    /** The delay before the next restart: none at first, then exponential backoff with jitter. */
-    private Duration delay(int previousRestarts) {
-        if (previousRestarts == 0) {
-            return Duration.ZERO;
-        }
-        long max = manifest.restart().most().toMillis();
-        long initial = manifest.restart().backoff().toMillis();
-        long maxMillis = Math.min(max, initial << Math.min(previousRestarts - 1, 20));
-        return withJitter(maxMillis);
-    }
-
-    /**
-     * Returns a random delay between half of the maximum and the maximum, so that units do not restart simultaneously.
-     */
-    private Duration withJitter(long maxMillis) {
-        return Duration.ofMillis(maxMillis / 2 + random.nextLong(maxMillis / 2 + 1));
-    }
-
-    // ---- commands of operators ------------------------------------------------------------------------------------
+    // ---- commands of operators
+    // ---------------------------------------------------------------------------------------
 
     /** Starts the unit with a new restart budget. */
-    public void start(Instant now) {
-        shouldRun = true;
-        resetBudget(now);
+    void start(Instant now) {
+        wanted = true;
+        restarts.reset(now);
+        if (processes.current().phase() == Phase.DOWN) {
+            restarts.abandon("started by an operator");
+        }
     }
 
-    /** Stops the unit permanently. Only an operator can start it again. */
-    public void stop(Instant now) {
-        shouldRun = false;
-        resetBudget(now);
-        drainOrStop(now);
+    /** Stops the unit until an operator starts it. */
+    void stop(Instant now) {
+        wanted = false;
+        missized = null;
+        restarts.reset(now);
+        restarts.abandon("stopped by an operator");
+        processes.retireAll(now);
     }
 
-    /** Restarts the unit with a new restart budget. */
-    public void restart(Instant now) {
-        shouldRun = true;
-        resetBudget(now);
-        drainOrStop(now);
+    /** Stops the unit, and starts it with a new restart budget. */
+    void restart(Instant now) {
+        stop(now);
+        start(now);
     }
 
-    /**
-     * Suspends the supervision until the given time: an ended process is not restarted, and a hung process is not
-     * killed.
-     */
-    public void pause(Instant until) {
+    /** Until the given time, an ended process is not restarted, and a hung or full one is not replaced. */
+    void pause(Instant until) {
         pausedUntil = until;
     }
 
-    private void resetBudget(Instant now) {
-        gaveUp = false;
-        restarts = List.of();
-        nextStart = now;
-        if (phase == Phase.DOWN) {
-            cause = null;
-            endedAt = null;
-        }
-    }
-
-    private void drainOrStop(Instant now) {
-        switch (phase) {
-            case READY, UNREADY -> {
-                enterPhase(Phase.DRAINING, now);
-                actions.add(new Action.Drain());
-            }
-            case STARTING -> {
-                if (endedAt != null) {
-                    recordIncident(IncidentType.after(manifest.kind()), starts, "FAILED: stopped by an operator");
-                    endedAt = null;
-                }
-                stopNow(now);
-            }
-            case DOWN, DRAINING, STOPPING, HUNG -> {}
-        }
-    }
-
-    private void stopNow(Instant now) {
-        cause = null;
-        enterPhase(Phase.STOPPING, now);
-        actions.add(new Action.Deregister());
-        actions.add(new Action.Stop());
-    }
-
-    // ---- helpers --------------------------------------------------------------------------------------------------
-
-    private void recordIncident(IncidentType type, long start, String text) {
-        actions.add(new Action.RecordIncident(type, start, text));
-    }
-
-    private void enterPhase(Phase next, Instant now) {
-        phase = next;
-        since = now;
-    }
-
-    private boolean hasElapsed(Duration length, Instant now) {
-        return !now.isBefore(since.plus(length));
-    }
-
-    private static String format(Duration duration) {
-        long millis = duration.toMillis();
-        return millis % 1_000 == 0 ? millis / 1_000 + " s" : millis + " ms";
+    /** Lets the next process start with the configured sizes, and renews the budgets for memory errors. */
+    void resetMemory() {
+        memory.reset();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
+import dev.muster.client.ServiceSnapshot;
 import dev.muster.keeper.manifest.Manifest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ final class RoutesTest {
     private Supplier<Integer> check = () -> 0;
     private final Set<String> resolvable = new HashSet<>();
     private boolean runs = true;
+    private boolean hasOwnInstance;
     private Path file;
     private Routes routes;
 
@@ -57,6 +59,21 @@ final class RoutesTest {
         assertThat(calls).containsExactly("check", "reload");
         routes.tick();
         assertThat(calls).containsExactly("check", "reload");
+    }
+
+    @Test
+    void nextKeeperWaitsAWhileForItsOwnInstances() throws IOException {
+        view.setInstances(instance("a", 1001));
+        routes.tick();
+        hasOwnInstance = true;
+        view.setInstances();
+        routes = createRoutes(Optional.of(view));
+
+        routes.tick();
+        assertThat(text()).contains("1001");
+        now = now.plusSeconds(10);
+        routes.tick();
+        assertThat(text()).doesNotContain("1001");
     }
 
     @Test
@@ -326,6 +343,11 @@ final class RoutesTest {
         @Override
         public boolean isRunning() {
             return runs;
+        }
+
+        @Override
+        public boolean lacksOwnInstance(Manifest.Route route, ServiceSnapshot list) {
+            return hasOwnInstance && list.serving().isEmpty();
         }
 
         @Override

@@ -5,11 +5,9 @@ import dev.muster.config.TextFile;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.document.Problems;
 import dev.muster.support.fuzz.Parser;
-import java.nio.file.Path;
-import java.util.Optional;
 
-/** Gives the fuzz target of the keeper access to {@link ManifestReader}, on a host where each file is as it should be. */
-public final class ManifestParser implements HostFiles {
+/** Gives other tests access to {@link ManifestReader}, on a host where each file is as it should be. */
+public final class ManifestParser {
     private ManifestParser() {}
 
     public static Parser create() {
@@ -19,7 +17,7 @@ public final class ManifestParser implements HostFiles {
                                         "unit",
                                         "h",
                                         TextFile.decode(bytes),
-                                        new ManifestParser(),
+                                        HostFiles.ASSUMED,
                                         new Problems("unit.yaml"))
                                 .hasProcess())
                 .upTo(Parser.YAML_BYTES)
@@ -39,7 +37,7 @@ public final class ManifestParser implements HostFiles {
                         ready: {http: "http://h_1:${port.http}/up", every: 1s, failures: 2 of 3}
                         alive: {grpc: "h:1/a.B"}
                         restart: {backoff: 1s, budget: 3}
-                        memory: {cap: 1GiB, growth: 20}
+                        memory: {cap: 1GiB, growth: 20, early: false}
                         """, """
                         kind: technical
                         argv: [/bin/proxy]
@@ -54,18 +52,13 @@ public final class ManifestParser implements HostFiles {
                 .findings("argv: [\"\\0\"]");
     }
 
-    @Override
-    public boolean isProgram(Path file) {
-        return true;
-    }
-
-    @Override
-    public boolean isFolder(Path folder) {
-        return true;
-    }
-
-    @Override
-    public Optional<String> distrust(Path file) {
-        return Optional.empty();
+    /** Reads the manifest of the unit {@code orders}. */
+    public static Manifest parse(String... lines) {
+        try {
+            return ManifestReader.read(
+                    "orders", "h", String.join("\n", lines), HostFiles.ASSUMED, new Problems("orders.yaml"));
+        } catch (ManifestException e) {
+            throw new AssertionError(e);
+        }
     }
 }

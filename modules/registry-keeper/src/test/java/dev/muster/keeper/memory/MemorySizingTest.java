@@ -35,63 +35,56 @@ final class MemorySizingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            HEAP        | java -Xmx64m -jar a.jar                        | java -Xmx74m -jar a.jar
-            HEAP        | /usr/bin/java -Xmx1g -cp x Main                | /usr/bin/java -Xmx1178m -cp x Main
-            HEAP        | java -Xmx67108864 Main                         | java -Xmx74m Main
-            HEAP        | java -Xmx65536K Main                           | java -Xmx74m Main
-            HEAP        | java -Xmx0x4000000 Main                        | java -Xmx74m Main
-            HEAP        | java -Xmx1T Main                               | java -Xmx1205863m Main
-            HEAP        | java -mx64m Main                               | java -Xmx74m Main
-            HEAP        | java -XX:MaxHeapSize=64m Main                  | java -Xmx74m Main
-            HEAP        | java -Xmx32m -Xmx64m Main                      | java -Xmx32m -Xmx74m Main
-            HEAP        | java -Xmx64m -XX:MaxHeapSize=100m Main         | java -Xmx64m -Xmx115m Main
-            HEAP        | java -Xmx64m Main -Xmx1g                       | java -Xmx74m Main -Xmx1g
-            HEAP        | java -Xmx64m -jar a.jar -Xmx1g                 | java -Xmx74m -jar a.jar -Xmx1g
-            HEAP        | java -Xmx64m -m a/b.Main -Xmx1g                | java -Xmx74m -m a/b.Main -Xmx1g
-            HEAP        | java -cp -Xmx1g -Xmx64m Main                   | java -cp -Xmx1g -Xmx74m Main
-            HEAP        | java --add-opens a/b=c -Xmx64m Main            | java --add-opens a/b=c -Xmx74m Main
-            HEAP        | java -Dx=-Xmx1g -Xmx64m Main                   | java -Dx=-Xmx1g -Xmx74m Main
+            HEAP        | java -Xmx64m -jar a.jar                        | java -Xmx64m -Xmx74m -jar a.jar
+            HEAP        | /usr/bin/java -Xmx1g -cp x Main                | /usr/bin/java -Xmx1g -Xmx1178m -cp x Main
+            HEAP        | java -Xmx67108864 Main                         | java -Xmx67108864 -Xmx74m Main
+            HEAP        | java -Xmx65536K Main                           | java -Xmx65536K -Xmx74m Main
+            HEAP        | java -Xmx0x4000000 Main                        | java -Xmx0x4000000 -Xmx74m Main
+            HEAP        | java -Xmx1T Main                               | java -Xmx1T -Xmx1205863m Main
+            HEAP        | java -mx64m Main                               | java -mx64m -Xmx74m Main
+            HEAP        | java -XX:MaxHeapSize=64m Main                  | java -XX:MaxHeapSize=64m -Xmx74m Main
+            HEAP        | java -Xmx32m -Xmx64m Main                      | java -Xmx32m -Xmx64m -Xmx74m Main
+            HEAP        | java -Xmx64m -XX:MaxHeapSize=100m Main         | java -Xmx64m -XX:MaxHeapSize=100m -Xmx115m Main
+            HEAP        | java -Xmx64m Main -Xmx1g                       | java -Xmx64m -Xmx74m Main -Xmx1g
+            HEAP        | java -Xmx64m -jar a.jar -Xmx1g                 | java -Xmx64m -Xmx74m -jar a.jar -Xmx1g
+            HEAP        | java -Xmx64m -m a/b.Main -Xmx1g                | java -Xmx64m -Xmx74m -m a/b.Main -Xmx1g
+            HEAP        | java -cp -Xmx1g -Xmx64m Main                   | java -cp -Xmx1g -Xmx64m -Xmx74m Main
+            HEAP        | java --add-opens a/b=c -Xmx64m Main            | java --add-opens a/b=c -Xmx64m -Xmx74m Main
+            HEAP        | java -Dx=-Xmx1g -Xmx64m Main                   | java -Dx=-Xmx1g -Xmx64m -Xmx74m Main
             STACK       | java -Xmx64m Main                              | java -Xss1180k -Xmx64m Main
-            STACK       | java -Xss512k Main                             | java -Xss592k Main
-            STACK       | java -Xss2M Main                               | java -Xss2356k Main
-            STACK       | java -ss2m Main                                | java -Xss2356k Main
-            STACK       | java -XX:ThreadStackSize=2048 Main             | java -Xss2356k Main
-            STACK       | java -Xss2m -XX:ThreadStackSize=0 Main         | java -Xss2m -Xss1180k Main
-            METASPACE   | java -XX:MaxMetaspaceSize=100m Main            | java -XX:MaxMetaspaceSize=115m Main
+            STACK       | java -Xss512k Main                             | java -Xss512k -Xss592k Main
+            STACK       | java -Xss2M Main                               | java -Xss2M -Xss2356k Main
+            STACK       | java -ss2m Main                                | java -ss2m -Xss2356k Main
+            STACK       | java -XX:ThreadStackSize=2048 Main             | java -XX:ThreadStackSize=2048 -Xss2356k Main
+            STACK       | java -Xss2m -XX:ThreadStackSize=0 Main         | java -Xss2m -XX:ThreadStackSize=0 -Xss1180k Main
+            METASPACE   | java -XX:MaxMetaspaceSize=100m Main            | java -XX:MaxMetaspaceSize=100m -XX:MaxMetaspaceSize=115m Main
             CLASS_SPACE | java Main                                      | java -XX:CompressedClassSpaceSize=1178m Main
-            DIRECT      | java -XX:MaxDirectMemorySize=10m Main          | java -XX:MaxDirectMemorySize=12m Main
+            DIRECT      | java -XX:MaxDirectMemorySize=10m Main          | java -XX:MaxDirectMemorySize=10m -XX:MaxDirectMemorySize=12m Main
             DIRECT      | java -Xmx100m Main                             | java -XX:MaxDirectMemorySize=115m -Xmx100m Main
             """)
-    void sizeThatWasTooSmallGrowsInItsPlace(MemoryErrorKind kind, String before, String after) {
-        Grown grown = grown(kind, line(before), BY_DEFAULT);
-        assertThat(grown.launch().argv()).containsExactly(after.split(" ", -1));
-        assertThat(grown.launch().environment()).isEmpty();
-        assertThat(grown.toBytes()).isGreaterThan(grown.fromBytes());
+    void largerSizeFollowsTheOneThatWasTooSmall(MemoryErrorKind kind, String before, String after) {
+        assertThat(grown(kind, line(before), BY_DEFAULT)).isEqualTo(line(after));
     }
 
     @Test
     void sizeThatTheEnvironmentSetsIsGrownWhereItWins() {
-        assertThat(grown(HEAP, line("java Main", "JDK_JAVA_OPTIONS", "-Xmx64m -Da=b"), Map.of())
-                        .launch())
+        assertThat(grown(HEAP, line("java Main", "JDK_JAVA_OPTIONS", "-Xmx64m -Da=b"), Map.of()))
                 .isEqualTo(line("java -Xmx74m Main", "JDK_JAVA_OPTIONS", "-Xmx64m -Da=b"));
-        assertThat(grown(HEAP, line("java -Xmx100m Main", "JAVA_TOOL_OPTIONS", "-Xmx64m"), Map.of())
-                        .launch())
-                .isEqualTo(line("java -Xmx115m Main", "JAVA_TOOL_OPTIONS", "-Xmx64m"));
-        assertThat(grown(HEAP, line("java -Xmx100m Main", "_JAVA_OPTIONS", "-Da=b -Xmx64m"), Map.of())
-                        .launch())
-                .isEqualTo(line("java -Xmx100m Main", "_JAVA_OPTIONS", "-Da=b -Xmx74m"));
+        assertThat(grown(HEAP, line("java -Xmx100m Main", "JAVA_TOOL_OPTIONS", "-Xmx64m"), Map.of()))
+                .isEqualTo(line("java -Xmx100m -Xmx115m Main", "JAVA_TOOL_OPTIONS", "-Xmx64m"));
+        assertThat(grown(HEAP, line("java -Xmx100m Main", "_JAVA_OPTIONS", "-Da=b -Xmx64m"), Map.of()))
+                .isEqualTo(line("java -Xmx100m Main", "_JAVA_OPTIONS", "-Da=b -Xmx64m -Xmx74m"));
     }
 
     @Test
     void programThatStartsItsJvmItselfGetsTheSizeByItsEnvironment() {
         Map<MemoryOption, Long> effectiveSizes =
                 MemorySizing.parseFlags("-XX:InitialHeapSize=8388608 -XX:MaxHeapSize=67108864\n");
-        assertThat(grown(HEAP, line("bin/orders.sh --fast"), effectiveSizes).launch())
+        assertThat(grown(HEAP, line("bin/orders.sh --fast"), effectiveSizes))
                 .isEqualTo(line("bin/orders.sh --fast", "_JAVA_OPTIONS", "-Xmx74m"));
-        assertThat(grown(HEAP, line("java @app.args"), effectiveSizes).launch())
+        assertThat(grown(HEAP, line("java @app.args"), effectiveSizes))
                 .isEqualTo(line("java @app.args", "_JAVA_OPTIONS", "-Xmx74m"));
-        assertThat(grown(STACK, line("bin/orders.sh", "_JAVA_OPTIONS", "-Xmx74m"), BY_DEFAULT)
-                        .launch())
+        assertThat(grown(STACK, line("bin/orders.sh", "_JAVA_OPTIONS", "-Xmx74m"), BY_DEFAULT))
                 .isEqualTo(line("bin/orders.sh", "_JAVA_OPTIONS", "-Xmx74m -Xss1180k"));
     }
 
@@ -101,10 +94,9 @@ final class MemorySizingTest {
                 "-XX:MaxHeapSize=2075131904 -XX:MaxMetaspaceSize=18446744073709547520 -XX:ThreadStackSize=0");
         assertThat(effectiveSizes).containsExactly(Map.entry(MemoryOption.HEAP, 2075131904L));
         assertThat(grown(HEAP, line("java -XX:MaxRAMPercentage=50 Main"), effectiveSizes)
-                        .launch()
                         .argv())
                 .contains("-Xmx2276m");
-        assertThat(refused(knobs.next(HEAP, line("java Main"), Map.of(), 0, PLENTY)))
+        assertThat(refused(knobs.next(HEAP, line("java Main").options(), Map.of(), 0, PLENTY)))
                 .isEqualTo(Reason.UNKNOWN_SIZE);
     }
 
@@ -119,39 +111,15 @@ final class MemorySizingTest {
                 """);
 
         assertThat(onArm).containsOnly(Map.entry(MemoryOption.HEAP, 64 * MIB), Map.entry(MemoryOption.STACK, 2 * MIB));
-        assertThat(grown(STACK, line("java Main"), onArm).launch().argv()).containsExactly("java", "-Xss2356k", "Main");
-    }
-
-    @Test
-    void firstHeapIsNeverLargerThanTheLargest() {
-        assertThat(MemorySizing.withMinimum(line("java -Xms64m -Xmx32m Main"), MemoryOption.HEAP, 48 * MIB)
-                        .argv())
-                .containsExactly("java", "-Xms48m", "-Xmx48m", "Main");
-        assertThat(grown(HEAP, line("java -Xms64m -Xmx64m Main"), Map.of())
-                        .launch()
-                        .argv())
-                .containsExactly("java", "-Xms64m", "-Xmx74m", "Main");
-    }
-
-    @Test
-    void rememberedSizeIsALeastSize() {
-        assertThat(MemorySizing.withMinimum(line("java -Xmx64m Main"), MemoryOption.HEAP, 74 * MIB)
-                        .argv())
-                .contains("-Xmx74m");
-        assertThat(MemorySizing.withMinimum(line("java -Xmx1g Main"), MemoryOption.HEAP, 74 * MIB)
-                        .argv())
-                .contains("-Xmx1g");
-        assertThat(MemorySizing.withMinimum(line("java Main"), MemoryOption.STACK, 2 * MIB)
-                        .argv())
-                .containsExactly("java", "-Xss2m", "Main");
+        assertThat(grown(STACK, line("java Main"), onArm).argv()).containsExactly("java", "-Xss2356k", "Main");
     }
 
     @Test
     void growthEndsAtTheCapThenIsRefused() {
         MemorySizing capped = new MemorySizing(policy(Map.of(MemoryOption.HEAP, 70 * MIB), 4));
-        assertThat(((Grown) capped.next(HEAP, line("java -Xmx64m Main"), Map.of(), 0, PLENTY)).toBytes())
+        assertThat(((Grown) capped.next(HEAP, line("java -Xmx64m Main").options(), Map.of(), 0, PLENTY)).toBytes())
                 .isEqualTo(70 * MIB);
-        assertThat(refused(capped.next(HEAP, line("java -Xmx70m Main"), Map.of(), 1, PLENTY)))
+        assertThat(refused(capped.next(HEAP, line("java -Xmx70m Main").options(), Map.of(), 1, PLENTY)))
                 .isEqualTo(Reason.MAX_SIZE);
     }
 
@@ -160,13 +128,13 @@ final class MemorySizingTest {
         LaunchCommand launch = line("java -Xmx64m Main");
         List<Long> sizes = new ArrayList<>();
         int restarts = 0;
-        while (knobs.next(HEAP, launch, Map.of(), restarts, PLENTY) instanceof Grown grown) {
+        while (knobs.next(HEAP, launch.options(), Map.of(), restarts, PLENTY) instanceof Grown grown) {
             sizes.add(grown.toBytes() / MIB);
-            launch = grown.launch();
+            launch = launch.with(grown.option(), grown.toBytes());
             restarts++;
         }
         assertThat(sizes).containsExactly(74L, 86L, 99L, 114L);
-        assertThat(refused(knobs.next(HEAP, launch, Map.of(), restarts, PLENTY)))
+        assertThat(refused(knobs.next(HEAP, launch.options(), Map.of(), restarts, PLENTY)))
                 .isEqualTo(Reason.MAX_RESTARTS);
     }
 
@@ -174,22 +142,24 @@ final class MemorySizingTest {
     void hostHasToHaveRoomForTheSecondInstance() {
         LaunchCommand launch = line("java -Xmx64m Main");
         long reserve = MemoryPolicy.RESERVE_BYTES;
-        assertThat(refused(knobs.next(HEAP, launch, Map.of(), 0, 74 * MIB + reserve - 1)))
+        assertThat(refused(knobs.next(HEAP, launch.options(), Map.of(), 0, 74 * MIB + reserve - 1)))
                 .isEqualTo(Reason.NO_HOST_MEMORY);
-        assertThat(knobs.next(HEAP, launch, Map.of(), 0, 74 * MIB + reserve)).isInstanceOf(Grown.class);
+        assertThat(knobs.next(HEAP, launch.options(), Map.of(), 0, 74 * MIB + reserve))
+                .isInstanceOf(Grown.class);
         LaunchCommand direct = line("java -Xmx64m -XX:MaxDirectMemorySize=100m Main");
-        assertThat(refused(knobs.next(MemoryErrorKind.DIRECT, direct, Map.of(), 0, (64 + 115) * MIB + reserve - 1)))
+        assertThat(refused(knobs.next(
+                        MemoryErrorKind.DIRECT, direct.options(), Map.of(), 0, (64 + 115) * MIB + reserve - 1)))
                 .isEqualTo(Reason.NO_HOST_MEMORY);
-        Refused words = (Refused) knobs.next(HEAP, launch, Map.of(), 0, -1);
+        Refused words = (Refused) knobs.next(HEAP, launch.options(), Map.of(), 0, -1);
         assertThat(words.text()).contains("needs 74m").contains("can provide 0");
     }
 
     @Test
     void errorsThatNoSizeCuresAreRefused() {
         LaunchCommand launch = line("java -Xmx64m Main");
-        assertThat(refused(knobs.next(MemoryErrorKind.THREADS, launch, Map.of(), 0, PLENTY)))
+        assertThat(refused(knobs.next(MemoryErrorKind.THREADS, launch.options(), Map.of(), 0, PLENTY)))
                 .isEqualTo(Reason.NO_KNOB);
-        assertThat(refused(knobs.next(MemoryErrorKind.ARRAY_SIZE, launch, Map.of(), 0, PLENTY)))
+        assertThat(refused(knobs.next(MemoryErrorKind.ARRAY_SIZE, launch.options(), Map.of(), 0, PLENTY)))
                 .isEqualTo(Reason.NO_KNOB);
     }
 
@@ -231,8 +201,10 @@ final class MemorySizingTest {
             LaunchCommand launch =
                     new LaunchCommand(argv, Map.of("_JAVA_OPTIONS", words.get(random.nextInt(words.size()))));
             MemoryErrorKind kind = kinds.get(random.nextInt(kinds.size()));
-            if (knobs.next(kind, launch, BY_DEFAULT, 0, PLENTY) instanceof Grown next) {
-                assertThat(next.launch().size(next.option())).as("%s", launch).contains(next.toBytes());
+            if (knobs.next(kind, launch.options(), BY_DEFAULT, 0, PLENTY) instanceof Grown next) {
+                assertThat(launch.with(next.option(), next.toBytes()).options().size(next.option()))
+                        .as("%s", launch)
+                        .contains(next.toBytes());
                 grown++;
             }
         }
@@ -249,9 +221,8 @@ final class MemorySizingTest {
                 line(java + " -Xss1m -XX:+PrintFlagsFinal -version", "JDK_JAVA_OPTIONS", "-Xmx64m"),
                 line(java + " @" + arguments + " -XX:+PrintFlagsFinal -version"));
         for (LaunchCommand line : lines) {
-            LaunchCommand heap =
-                    grown(HEAP, line, Map.of(MemoryOption.HEAP, 64 * MIB)).launch();
-            LaunchCommand both = grown(STACK, heap, BY_DEFAULT).launch();
+            LaunchCommand heap = grown(HEAP, line, Map.of(MemoryOption.HEAP, 64 * MIB));
+            LaunchCommand both = grown(STACK, heap, BY_DEFAULT);
             ProcessBuilder builder = new ProcessBuilder(both.argv()).redirectErrorStream(true);
             builder.environment().putAll(both.environment());
             Process process = builder.start();
@@ -262,10 +233,10 @@ final class MemorySizingTest {
         }
     }
 
-    private Grown grown(MemoryErrorKind kind, LaunchCommand launch, Map<MemoryOption, Long> effectiveSizes) {
-        MemoryGrowth growth = knobs.next(kind, launch, effectiveSizes, 0, PLENTY);
+    private LaunchCommand grown(MemoryErrorKind kind, LaunchCommand launch, Map<MemoryOption, Long> effectiveSizes) {
+        MemoryGrowth growth = knobs.next(kind, launch.options(), effectiveSizes, 0, PLENTY);
         assertThat(growth).isInstanceOf(Grown.class);
-        return (Grown) growth;
+        return launch.with(((Grown) growth).option(), ((Grown) growth).toBytes());
     }
 
     private static Reason refused(MemoryGrowth growth) {

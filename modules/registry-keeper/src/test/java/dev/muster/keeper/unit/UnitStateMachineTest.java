@@ -5,43 +5,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.muster.keeper.manifest.Kind;
 import dev.muster.keeper.manifest.Manifest;
-import dev.muster.keeper.manifest.Manifest.Memory;
-import dev.muster.keeper.manifest.Manifest.Probe;
-import dev.muster.keeper.manifest.Manifest.Restart;
-import dev.muster.keeper.manifest.Manifest.Target;
+import dev.muster.keeper.manifest.ManifestParser;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.ProcessId;
-import java.nio.file.Path;
+import dev.muster.keeper.unit.Action.Step;
+import dev.muster.reserved.IncidentType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class UnitStateMachineTest {
     private static final Exit KILLED = new Exit(Exit.Cause.SIGNAL, 9);
-    private static final IncidentType BEFORE = IncidentType.before(Kind.SERVICE);
-    private static final IncidentType AFTER = IncidentType.after(Kind.SERVICE);
+    private static final IncidentType BEFORE = Kind.SERVICE.beforeRestart();
+    private static final IncidentType AFTER = Kind.SERVICE.afterRestart();
 
     private static final String BOOT = "boot";
 
     private Instant now = Instant.ofEpochSecond(1_000);
     private long pid = 100;
-    private UnitStateMachine machine = resume(UnitRecord.NEW, null);
+    private UnitStateMachine machine = resume(UnitFile.Content.NEW, false);
 
     @Test
     void firstStartIsNoIncident() {
         machine.tick(true, now);
-        assertThat(machine.takeActions()).containsExactly(new Action.Start(1));
-        machine.started(process(), now);
-        machine.readinessProbed(true, now);
-        assertThat(machine.takeActions()).containsExactly(new Action.Register(true));
-        assertThat(machine.phase()).isEqualTo(Phase.READY);
+        assertThat(machine.takeActions()).containsExactly(start(1));
+        started();
+        machine.readinessProbed(machine.serving(), true, now);
+        assertThat(machine.takeActions()).containsExactly(step(Step.LIST_UP));
+        assertThat(machine.serving().phase()).isEqualTo(Phase.READY);
     }
 
     @Test
@@ -49,36 +44,36 @@ final class UnitStateMachineTest {
         machine.tick(false, now);
         assertThat(machine.takeActions()).isEmpty();
         startAndBecomeReady();
-        machine.exited(KILLED, now);
+        machine.exited(machine.serving(), KILLED, now);
         machine.takeActions();
         machine.tick(false, now);
-        assertThat(machine.takeActions()).contains(new Action.Start(2));
+        assertThat(machine.takeActions()).contains(start(2));
     }
 
     @Test
     void unitsThatAMachineLostWaitForOthersAgain() {
         startAndBecomeReady();
-        machine = resume(machine.toRecord(), null);
+        machine = resume(stored(), false);
         machine.takeActions();
         machine.tick(false, now);
         assertThat(machine.takeActions()).isEmpty();
         machine.tick(true, now);
-        assertThat(machine.takeActions()).contains(new Action.Start(2));
+        assertThat(machine.takeActions()).contains(start(2));
     }
 
     @Test
     void endedUnitIsAnnouncedAndStartedAtOnceAndItsOutcomeTold() {
         startAndBecomeReady();
-        machine.exited(KILLED, now);
-        assertThat(machine.takeActions()).containsExactly(new Action.Deregister());
+        machine.exited(machine.serving(), KILLED, now);
+        assertThat(machine.takeActions()).containsExactly(step(Step.DEREGISTER));
         machine.tick(true, now);
         List<Action> actions = machine.takeActions();
         assertThat(incidentTypes(actions)).containsExactly(BEFORE);
         assertThat(actions.get(0).toString()).contains("SIGKILL (pid 101); starting again, 1 of 3 in 60 s");
-        assertThat(actions.get(1)).isEqualTo(new Action.Start(2));
-        machine.started(process(), now);
+        assertThat(actions.get(1)).isEqualTo(start(2));
+        started();
         now = now.plusMillis(250);
-        machine.readinessProbed(true, now);
+        machine.readinessProbed(machine.serving(), true, now);
         actions = machine.takeActions();
         assertThat(incidentTypes(actions)).containsExactly(AFTER);
         assertThat(actions.toString()).contains("OK: pid 102, ready 250 ms after the end");
@@ -87,26 +82,26 @@ final class UnitStateMachineTest {
     @Test
     void exitWithZeroIsHealedLikeAnyOther() {
         startAndBecomeReady();
-        machine.exited(new Exit(Exit.Cause.EXIT, 0), now);
+        machine.exited(machine.serving(), new Exit(Exit.Cause.EXIT, 0), now);
         machine.tick(true, now);
-        assertThat(machine.takeActions()).contains(new Action.Start(2));
+        assertThat(machine.takeActions()).contains(start(2));
     }
 
     @Test
     void nodeThatRefusesItsDataWaitsForAnOperator() {
         Exit refused = new Exit(Exit.Cause.EXIT, 77);
         startAndBecomeReady();
-        machine.exited(refused, now);
+        machine.exited(machine.serving(), refused, now);
         assertThat(advanceUntilStart()).as("another program").isZero();
 
         Manifest node = manifest(Kind.TECHNICAL, 3, List.of("/opt/muster/bin/muster", "server", "--config", "file"));
-        machine = UnitStateMachine.resume(node, UnitRecord.NEW, null, BOOT, now, new Random(1));
+        machine = resume(node, UnitFile.Content.NEW, false, BOOT);
         startAndBecomeReady();
-        machine.exited(refused, now);
+        machine.exited(machine.serving(), refused, now);
         assertThat(incidentTypes(machine.takeActions())).containsExactly(IncidentType.GAVE_UP);
         machine.tick(true, now.plus(Duration.ofDays(1)));
         assertThat(machine.takeActions()).isEmpty();
-        assertThat(machine.toRecord().cause()).contains("exit 77", "until an operator starts it");
+        assertThat(machine.summary().cause()).contains("exit 77", "until an operator starts it");
 
         machine.start(now);
         assertThat(advanceUntilStart()).isZero();
@@ -117,11 +112,11 @@ final class UnitStateMachineTest {
         startAndBecomeReady();
         List<Long> waits = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            machine.exited(KILLED, now);
+            machine.exited(machine.serving(), KILLED, now);
             waits.add(advanceUntilStart());
-            machine.started(process(), now);
+            started();
         }
-        machine.exited(KILLED, now);
+        machine.exited(machine.serving(), KILLED, now);
         assertThat(incidentTypes(machine.takeActions())).containsExactly(AFTER, IncidentType.GAVE_UP);
         assertThat(waits.get(0)).isZero();
         assertThat(waits.get(1)).isBetween(500L, 1_000L);
@@ -129,7 +124,7 @@ final class UnitStateMachineTest {
 
         machine.start(now);
         machine.tick(true, now);
-        assertThat(machine.takeActions()).containsExactly(new Action.Start(5));
+        assertThat(machine.takeActions()).containsExactly(start(5));
     }
 
     @Test
@@ -137,16 +132,16 @@ final class UnitStateMachineTest {
         exhaustBudget();
         for (int i = 0; i < 100; i++) {
             assertThat(advanceUntilStart()).isBetween(15_000L, 30_000L);
-            machine.started(process(), now);
-            machine.readinessProbed(true, now);
+            started();
+            machine.readinessProbed(machine.serving(), true, now);
             assertThat(incidentTypes(machine.takeActions())).isEmpty();
-            machine.exited(KILLED, now);
+            machine.exited(machine.serving(), KILLED, now);
             assertThat(incidentTypes(machine.takeActions())).isEmpty();
-            assertThat(machine.toRecord().gaveUp()).isTrue();
+            assertThat(machine.summary().gaveUp()).isTrue();
         }
         advanceUntilStart();
-        machine.started(process(), now);
-        machine.readinessProbed(true, now);
+        started();
+        machine.readinessProbed(machine.serving(), true, now);
         machine.takeActions();
         now = now.plusSeconds(59);
         machine.tick(true, now);
@@ -156,41 +151,40 @@ final class UnitStateMachineTest {
         List<Action> actions = machine.takeActions();
         assertThat(incidentTypes(actions)).containsExactly(BEFORE, AFTER);
         assertThat(actions.toString()).contains("OK: pid " + pid + ", has run for 60 s");
-        assertThat(machine.toRecord().gaveUp()).isFalse();
+        assertThat(machine.summary().gaveUp()).isFalse();
 
-        machine.exited(KILLED, now);
+        machine.exited(machine.serving(), KILLED, now);
         assertThat(advanceUntilStart()).as("the unit has a new restart budget").isZero();
     }
 
     @Test
     void rebootGivesAGivenUpUnitItsWholeBudgetAgain() {
         exhaustBudget();
-        machine = UnitStateMachine.resume(
-                manifest(Kind.SERVICE), machine.toRecord(), null, "next boot", now, new Random(1));
-        assertThat(machine.toRecord().gaveUp()).isFalse();
+        machine = resume(manifest(Kind.SERVICE), stored(), false, "next boot");
+        assertThat(machine.summary().gaveUp()).isFalse();
         assertThat(advanceUntilStart()).isZero();
-        machine.startFailed("no network", now);
+        machine.startFailed(machine.serving(), "no network", now);
         assertThat(advanceUntilStart()).isZero();
-        machine.startFailed("no network", now);
+        machine.startFailed(machine.serving(), "no network", now);
         assertThat(advanceUntilStart()).isBetween(500L, 1_000L);
     }
 
     @Test
     void unitWithoutABudgetIsStartedAgainByAnOperatorOnly() {
         Manifest once = manifest(Kind.SERVICE, 0);
-        machine = UnitStateMachine.resume(once, UnitRecord.NEW, null, BOOT, now, new Random(1));
+        machine = resume(once, UnitFile.Content.NEW, false, BOOT);
         startAndBecomeReady();
-        machine.exited(KILLED, now);
+        machine.exited(machine.serving(), KILLED, now);
         assertThat(incidentTypes(machine.takeActions())).containsExactly(IncidentType.GAVE_UP);
         for (String boot : List.of(BOOT, "next boot")) {
-            machine = UnitStateMachine.resume(once, machine.toRecord(), null, boot, now, new Random(1));
+            machine = resume(once, stored(), false, boot);
             now = now.plus(Duration.ofDays(1));
             machine.tick(true, now);
             assertThat(machine.takeActions()).isEmpty();
         }
         machine.start(now);
         machine.tick(true, now);
-        assertThat(machine.takeActions()).containsExactly(new Action.Start(2));
+        assertThat(machine.takeActions()).containsExactly(start(2));
     }
 
     @Test
@@ -198,60 +192,60 @@ final class UnitStateMachineTest {
         startAndBecomeReady();
         for (int i = 0; i < 20; i++) {
             now = now.plusSeconds(61);
-            machine.exited(KILLED, now);
+            machine.exited(machine.serving(), KILLED, now);
             assertThat(advanceUntilStart()).isZero();
-            machine.started(process(), now);
-            machine.readinessProbed(true, now);
+            started();
+            machine.readinessProbed(machine.serving(), true, now);
         }
-        assertThat(machine.toRecord().gaveUp()).isFalse();
+        assertThat(machine.summary().gaveUp()).isFalse();
     }
 
     @Test
     void operatorsStopDrainsEndsAndIsNeverFought() {
         startAndBecomeReady();
         machine.stop(now);
-        assertThat(machine.takeActions()).containsExactly(new Action.Drain());
+        assertThat(machine.takeActions()).containsExactly(step(Step.LIST_DRAINING));
         now = now.plusSeconds(1);
         machine.tick(true, now);
-        assertThat(machine.takeActions()).containsExactly(new Action.Deregister(), new Action.Stop());
+        assertThat(machine.takeActions()).containsExactly(step(Step.DEREGISTER), step(Step.STOP));
         now = now.plusSeconds(5);
         machine.tick(true, now);
-        assertThat(machine.takeActions()).containsExactly(new Action.Kill());
-        machine.exited(KILLED, now);
+        assertThat(machine.takeActions()).containsExactly(step(Step.KILL));
+        machine.exited(machine.serving(), KILLED, now);
         machine.takeActions();
-        machine = resume(machine.toRecord(), null);
+        machine = resume(stored(), false);
         for (int i = 0; i < 100; i++) {
             now = now.plusSeconds(10);
             machine.tick(true, now);
         }
         assertThat(machine.takeActions()).isEmpty();
-        assertThat(machine.toRecord().wanted()).isFalse();
+        assertThat(machine.summary().wanted()).isFalse();
     }
 
     @Test
     void stopAtAnyMomentEndsInNoProcess() {
         for (int moment = 0; moment < 4; moment++) {
             now = Instant.ofEpochSecond(1_000);
-            machine = resume(UnitRecord.NEW, null);
+            machine = resume(UnitFile.Content.NEW, false);
             if (moment > 0) {
                 machine.tick(true, now);
-                machine.started(process(), now);
+                started();
             }
             if (moment > 1) {
-                machine.readinessProbed(true, now);
+                machine.readinessProbed(machine.serving(), true, now);
             }
             if (moment > 2) {
-                machine.hung("no answer", now);
+                machine.hung(machine.serving(), "no answer", now);
             }
             machine.stop(now);
             now = now.plusSeconds(2);
             machine.tick(true, now);
-            machine.exited(KILLED, now);
+            machine.exited(machine.serving(), KILLED, now);
             machine.takeActions();
             now = now.plusSeconds(1_000);
             machine.tick(true, now);
             assertThat(machine.takeActions()).as("moment %s", moment).isEmpty();
-            assertThat(machine.phase()).isEqualTo(Phase.DOWN);
+            assertThat(machine.serving().phase()).isEqualTo(Phase.DOWN);
         }
     }
 
@@ -261,21 +255,22 @@ final class UnitStateMachineTest {
         machine.restart(now);
         now = now.plusSeconds(1);
         machine.tick(true, now);
-        machine.exited(new Exit(Exit.Cause.EXIT, 0), now);
+        machine.exited(machine.serving(), new Exit(Exit.Cause.EXIT, 0), now);
         machine.takeActions();
         machine.tick(true, now);
-        assertThat(machine.takeActions()).containsExactly(new Action.Start(2));
+        assertThat(machine.takeActions()).containsExactly(start(2));
     }
 
     @Test
     void hungUnitIsHiddenDumpedEndedAndStartedAgain() {
         startAndBecomeReady();
-        machine.hung("no answer", now);
+        machine.hung(machine.serving(), "no answer", now);
+        machine.tick(true, now);
         List<Action> actions = machine.takeActions();
-        assertThat(actions.get(0)).isEqualTo(new Action.Register(false));
+        assertThat(actions.get(0)).isEqualTo(step(Step.LIST_DOWN));
         assertThat(incidentTypes(actions)).containsExactly(IncidentType.PROCESS_HUNG);
-        assertThat(actions.get(2)).isEqualTo(new Action.DumpAndKill());
-        machine.exited(KILLED, now);
+        assertThat(actions.get(2)).isEqualTo(step(Step.DUMP_AND_KILL));
+        machine.exited(machine.serving(), KILLED, now);
         machine.tick(true, now);
         actions = machine.takeActions();
         assertThat(incidentTypes(actions)).containsExactly(BEFORE);
@@ -285,13 +280,14 @@ final class UnitStateMachineTest {
     @Test
     void unitThatDoesNotBecomeReadyInTimeIsEndedAndItsStartFailed() {
         startAndBecomeReady();
-        machine.exited(KILLED, now);
+        machine.exited(machine.serving(), KILLED, now);
         advanceUntilStart();
-        machine.started(process(), now);
+        started();
         now = now.plusSeconds(20);
+        machine.timedOut(machine.serving(), now);
         machine.tick(true, now);
-        assertThat(machine.takeActions()).containsExactly(new Action.DumpAndKill());
-        machine.exited(KILLED, now);
+        assertThat(machine.takeActions()).containsExactly(step(Step.DUMP_AND_KILL));
+        machine.exited(machine.serving(), KILLED, now);
         List<Action> actions = machine.takeActions();
         assertThat(incidentTypes(actions)).startsWith(AFTER);
         assertThat(actions.toString()).contains("FAILED: not ready within 20 s");
@@ -301,126 +297,65 @@ final class UnitStateMachineTest {
     void pausedUnitIsLeftAloneUntilThePauseEnds() {
         startAndBecomeReady();
         machine.pause(now.plusSeconds(30));
-        machine.hung("no answer", now);
-        assertThat(machine.takeActions()).containsExactly(new Action.Register(false));
-        machine.exited(KILLED, now);
+        machine.hung(machine.serving(), "no answer", now);
+        assertThat(machine.takeActions()).containsExactly(step(Step.LIST_DOWN));
+        machine.exited(machine.serving(), KILLED, now);
         machine.takeActions();
         now = now.plusSeconds(29);
         machine.tick(true, now);
         assertThat(machine.takeActions()).isEmpty();
         now = now.plusSeconds(1);
         machine.tick(true, now);
-        assertThat(machine.takeActions()).contains(new Action.Start(2));
+        assertThat(machine.takeActions()).contains(start(2));
     }
 
     @Test
     void nextKeeperAdoptsWhatRunsAndHealsWhatDoesNot() {
         startAndBecomeReady();
-        UnitRecord record = machine.toRecord();
-        machine = resume(record, record.process());
-        assertThat(machine.takeActions()).containsExactly(new Action.Register(true));
+        UnitFile.Content record = stored();
+        machine = resume(record, true);
+        assertThat(machine.takeActions()).containsExactly(step(Step.LIST_UP));
         machine.tick(true, now);
         assertThat(machine.takeActions()).isEmpty();
 
-        machine = resume(record, null);
-        assertThat(machine.takeActions()).containsExactly(new Action.Register(false));
+        machine = resume(record, false);
+        assertThat(machine.takeActions()).containsExactly(step(Step.LIST_DOWN));
         machine.tick(true, now);
         assertThat(incidentTypes(machine.takeActions())).containsExactly(BEFORE);
     }
 
     @Test
     void technicalUnitIsToldOfInItsOwnWords() {
-        machine = UnitStateMachine.resume(manifest(Kind.TECHNICAL), UnitRecord.NEW, null, BOOT, now, new Random(1));
+        machine = resume(manifest(Kind.TECHNICAL), UnitFile.Content.NEW, false, BOOT);
         startAndBecomeReady();
-        machine.exited(KILLED, now);
+        machine.exited(machine.serving(), KILLED, now);
         assertThat(incidentTypes(machine.takeActions()))
                 .containsExactly(
                         IncidentType.PROCESS_PID_IS_NOT_ALIVE,
                         IncidentType.PROCESS_PID_IS_NOT_ALIVE_ADD_TO_RESTART_LIST);
         machine.tick(true, now);
-        assertThat(incidentTypes(machine.takeActions())).containsExactly(IncidentType.before(Kind.TECHNICAL));
-        machine.started(process(), now);
-        machine.readinessProbed(true, now);
-        assertThat(incidentTypes(machine.takeActions())).containsExactly(IncidentType.after(Kind.TECHNICAL));
-    }
-
-    /** Random events never cause two processes or an unwanted process, and each BEFORE incident has one outcome. */
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void anyStoryKeepsThePromises(long seed) {
-        Random random = new Random(seed);
-        machine = UnitStateMachine.resume(manifest(Kind.SERVICE), UnitRecord.NEW, null, BOOT, now, random);
-        ProcessId running = null;
-        int open = 0;
-        for (int step = 0; step < 5_000; step++) {
-            now = now.plusMillis(random.nextInt(3_000));
-            switch (random.nextInt(12)) {
-                case 0 -> machine.stop(now);
-                case 1 -> machine.start(now);
-                case 2 -> machine.restart(now);
-                case 3 -> machine.pause(now.plusSeconds(random.nextInt(5)));
-                case 4 -> machine.hung("no answer", now);
-                case 5, 6 -> machine.readinessProbed(random.nextBoolean(), now);
-                case 7 -> {
-                    if (running != null) {
-                        running = null;
-                        machine.exited(KILLED, now);
-                    }
-                }
-                case 8 -> {
-                    machine.takeActions();
-                    open = 0;
-                    machine = UnitStateMachine.resume(
-                            manifest(Kind.SERVICE), machine.toRecord(), running, BOOT, now, random);
-                }
-                default -> machine.tick(true, now);
-            }
-            for (List<Action> actions = machine.takeActions(); !actions.isEmpty(); actions = machine.takeActions()) {
-                for (Action action : actions) {
-                    if (action instanceof Action.Start) {
-                        assertThat(running).as("one process at a time").isNull();
-                        assertThat(machine.toRecord().wanted())
-                                .as("only a wanted unit is started")
-                                .isTrue();
-                        if (random.nextInt(5) == 0) {
-                            machine.startFailed("no such file", now);
-                        } else {
-                            running = process();
-                            machine.started(running, now);
-                        }
-                    } else if (action instanceof Action.Kill || action instanceof Action.DumpAndKill) {
-                        if (running != null) {
-                            running = null;
-                            machine.exited(KILLED, now);
-                        }
-                    } else if (action instanceof Action.RecordIncident incident) {
-                        open += incident.type().isBefore() ? 1 : incident.type().isOutcome() ? -1 : 0;
-                        assertThat(open)
-                                .as("each BEFORE incident has one outcome, and they alternate")
-                                .isBetween(0, 1);
-                    }
-                }
-            }
-            assertThat(machine.phase() == Phase.DOWN).isEqualTo(running == null);
-        }
+        assertThat(incidentTypes(machine.takeActions())).containsExactly(Kind.TECHNICAL.beforeRestart());
+        started();
+        machine.readinessProbed(machine.serving(), true, now);
+        assertThat(incidentTypes(machine.takeActions())).containsExactly(Kind.TECHNICAL.afterRestart());
     }
 
     /** Ends the unit repeatedly until it is given up. */
     private void exhaustBudget() {
         startAndBecomeReady();
         for (int i = 0; i < 3; i++) {
-            machine.exited(KILLED, now);
+            machine.exited(machine.serving(), KILLED, now);
             advanceUntilStart();
-            machine.started(process(), now);
+            started();
         }
-        machine.exited(KILLED, now);
+        machine.exited(machine.serving(), KILLED, now);
         assertThat(incidentTypes(machine.takeActions())).containsExactly(AFTER, IncidentType.GAVE_UP);
     }
 
     private void startAndBecomeReady() {
         machine.tick(true, now);
-        machine.started(process(), now);
-        machine.readinessProbed(true, now);
+        started();
+        machine.readinessProbed(machine.serving(), true, now);
         machine.takeActions();
     }
 
@@ -429,7 +364,7 @@ final class UnitStateMachineTest {
         Instant from = now;
         for (int i = 0; i < 100_000; i++) {
             machine.tick(true, now);
-            if (machine.takeActions().stream().anyMatch(Action.Start.class::isInstance)) {
+            if (machine.takeActions().contains(step(Step.START))) {
                 return Duration.between(from, now).toMillis();
             }
             now = now.plusMillis(1);
@@ -444,8 +379,37 @@ final class UnitStateMachineTest {
                 .toList();
     }
 
-    private UnitStateMachine resume(UnitRecord record, ProcessId running) {
-        return UnitStateMachine.resume(manifest(Kind.SERVICE), record, running, BOOT, now, new Random(1));
+    private UnitStateMachine resume(UnitFile.Content stored, boolean runs) {
+        return resume(manifest(Kind.SERVICE), stored, runs, BOOT);
+    }
+
+    private UnitStateMachine resume(Manifest manifest, UnitFile.Content stored, boolean runs, String boot) {
+        UnitStateMachine next =
+                new UnitStateMachine(manifest, stored, new HostFacts(boot, 0, () -> 0, new Random(1)), now);
+        if (runs) {
+            next.adopted(next.serving());
+        } else if (next.serving().phase() != Phase.DOWN) {
+            next.vanished(next.serving(), now);
+        }
+        return next;
+    }
+
+    private UnitFile.Content stored() {
+        return machine.toContent(List.of());
+    }
+
+    private void started() {
+        machine.serving().identified(process());
+        machine.started(machine.serving(), now);
+    }
+
+    private Action step(Step step) {
+        return new Action.OnProcess(step, machine.serving());
+    }
+
+    private Action start(long number) {
+        assertThat(machine.serving().start()).isEqualTo(number);
+        return step(Step.START);
     }
 
     private ProcessId process() {
@@ -462,26 +426,13 @@ final class UnitStateMachineTest {
     }
 
     private static Manifest manifest(Kind kind, int budget, List<String> argv) {
-        Probe probe = new Probe(new Target.Tcp("x", "1"), Duration.ofSeconds(1), Duration.ofSeconds(1), 1, 1);
-        return new Manifest(
-                "orders-1",
-                kind,
-                argv,
-                Map.of(),
-                Path.of("/"),
-                List.of(),
-                Optional.empty(),
-                Optional.empty(),
-                List.of(),
-                List.of(),
-                List.of(),
-                Optional.of(probe),
-                Optional.empty(),
-                Duration.ofSeconds(20),
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(5),
-                new Restart(Duration.ofSeconds(1), Duration.ofSeconds(30), budget, Duration.ofMinutes(1)),
-                new Memory(15, Optional.empty(), 3),
-                List.of());
+        return ManifestParser.parse(
+                "kind: " + kind.name().toLowerCase(Locale.ROOT),
+                "argv: " + argv,
+                "ready: {tcp: 'x:1'}",
+                "start: 20s",
+                "drain: 1s",
+                "grace: 5s",
+                "restart: {budget: " + budget + "}");
     }
 }

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.manifest;
+
+import dev.muster.keeper.manifest.Manifest.Target;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Decides whether two processes of a unit can run at once. Each needs its own ports, and probes that reach only it. Stateless. */
+public final class Overlap {
+    private static final Pattern URL_WITH_OWN_PORT = Pattern.compile("https?://[^/?#]*:\\$\\{");
+
+    private Overlap() {}
+
+    /** Why a process has to stop before its successor starts; empty if both can run at once. */
+    public static Optional<String> obstacle(Manifest manifest) {
+        if (manifest.listing().isEmpty()) {
+            return Optional.of("it has no automatic port");
+        }
+        if (manifest.listing().get().endpoints().stream()
+                .anyMatch(address -> address.port().isPresent())) {
+            return Optional.of("its ports are fixed");
+        }
+        if (manifest.pidFile().isPresent()) {
+            return Optional.of("it has one pid file");
+        }
+        List<Manifest.Probe> probes = Stream.concat(manifest.ready().stream(), manifest.alive().stream())
+                .toList();
+        if (probes.isEmpty()) {
+            return Optional.of("it has no probe");
+        }
+        return probes.stream().allMatch(probe -> usesOwnPort(probe.target()))
+                ? Optional.empty()
+                : Optional.of("a probe does not use ${port.NAME}");
+    }
+
+    private static boolean usesOwnPort(Target target) {
+        if (target instanceof Target.Http http) {
+            return URL_WITH_OWN_PORT.matcher(http.url()).lookingAt();
+        }
+        if (target instanceof Target.Tcp tcp) {
+            return Template.hasPort(tcp.port());
+        }
+        if (target instanceof Target.Grpc grpc) {
+            return Template.hasPort(grpc.port());
+        }
+        return ((Target.Exec) target).argv().stream().anyMatch(Template::hasPort);
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.manifest;
+
+import dev.muster.config.document.Problems;
+import dev.muster.keeper.manifest.Manifest.Listing;
+import dev.muster.keeper.manifest.Manifest.Probe;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Combines the manifest that started a process with the one that the keeper has loaded since. Keys that describe the
+ * process stay as they were. Keys that describe the host or a policy apply at once. Stateless.
+ */
+public final class RunningManifest {
+    private RunningManifest() {}
+
+    /** The manifest for a process that {@code started} has started. */
+    public static Manifest of(Manifest.Source started, Manifest loaded) {
+        if (started.equals(loaded.source())) {
+            return loaded;
+        }
+        try {
+            String unit = loaded.unit();
+            return combine(
+                    ManifestReader.read(unit, started.host(), started.text(), HostFiles.ASSUMED, new Problems(unit)),
+                    loaded,
+                    started);
+        } catch (ManifestException ofALaterRelease) {
+            return loaded;
+        }
+    }
+
+    /** Whether {@code loaded} has changes that wait for the next start. */
+    public static boolean isOutdated(Manifest running, Manifest loaded) {
+        return !combine(running, loaded, loaded.source()).equals(loaded);
+    }
+
+    private static Manifest combine(Manifest started, Manifest loaded, Manifest.Source source) {
+        Manifest commands = program(started).equals(program(loaded)) ? loaded : started;
+        return new Manifest(
+                loaded.unit(),
+                loaded.kind(),
+                started.argv(),
+                started.environment(),
+                started.folder(),
+                loaded.after(),
+                started.listing()
+                        .map(listing -> combine(listing, loaded.listing().orElse(listing))),
+                started.pidFile(),
+                commands.stop(),
+                commands.reload(),
+                commands.check(),
+                combine(started.ready(), loaded.ready()),
+                combine(started.alive(), loaded.alive()),
+                loaded.start(),
+                loaded.drain(),
+                loaded.grace(),
+                loaded.restart(),
+                loaded.memory(),
+                loaded.routes(),
+                source);
+    }
+
+    private static Listing combine(Listing started, Listing loaded) {
+        return new Listing(
+                started.namespace(),
+                started.service(),
+                loaded.id(),
+                loaded.zone(),
+                started.version(),
+                loaded.weight(),
+                started.metadata(),
+                started.endpoints());
+    }
+
+    /** The process may not know a new target. Times and the removal of a probe are policy. */
+    private static Optional<Probe> combine(Optional<Probe> started, Optional<Probe> loaded) {
+        return started.flatMap(old -> loaded.map(
+                times -> new Probe(old.target(), times.every(), times.timeout(), times.failures(), times.of())));
+    }
+
+    /** What the commands of a manifest refer to. */
+    private static List<Object> program(Manifest manifest) {
+        return List.of(
+                manifest.argv(),
+                manifest.environment(),
+                manifest.folder(),
+                manifest.pidFile(),
+                manifest.listing().map(Listing::endpoints));
+    }
+}

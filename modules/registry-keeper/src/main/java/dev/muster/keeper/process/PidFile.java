@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.process;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The pid file of a daemon. A stale file may name any process, so file and process have to be younger than the launch. Immutable. */
+public record PidFile(Path path, Processes processes) {
+    private static final int MAX_BYTES = 64;
+
+    /**
+     * The moment before a program is started. It does not depend on the time of day.
+     *
+     * @param boot the boot id of the host
+     * @param ticks the clock ticks since the boot
+     * @param staleFile the time and the content of the file that existed then
+     */
+    public record Launch(String boot, long ticks, String staleFile) {
+        /** No process is known to be younger than this launch. */
+        public static final Launch UNKNOWN = new Launch("", 0, "");
+    }
+
+    public Launch beforeLaunch() throws IOException {
+        return new Launch(processes.bootId(), processes.nowTicks(), version(content()));
+    }
+
+    /** The running process that the file names; empty if the file is missing, incomplete or stale. */
+    public Optional<ProcessId> read(Launch launch) {
+        String content = content();
+        if (!content.matches("[0-9]{1,10}") || version(content).equals(launch.staleFile())) {
+            return Optional.empty();
+        }
+        return processes
+                .find(Long.parseLong(content))
+                .filter(id -> id.boot().equals(launch.boot()) && id.startTicks() >= launch.ticks());
+    }
+
+    private String version(String content) {
+        return path.toFile().lastModified() + " " + content;
+    }
+
+    /** The first line. PostgreSQL writes further ones. */
+    private String content() {
+        if (!Files.isRegularFile(path)) {
+            return "";
+        }
+        try (InputStream bytes = Files.newInputStream(path)) {
+            return new String(bytes.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1)
+                    .strip()
+                    .lines()
+                    .findFirst()
+                    .orElse("")
+                    .strip();
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.ErrorCounts;
+import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.process.PidFile;
+import dev.muster.keeper.process.ProcessId;
+import java.util.Optional;
+
+/** Adds what the file of a unit lacks if a keeper up to release 0.5.0 has written it. Stateless. */
+final class EarlierUnitFile {
+    private EarlierUnitFile() {}
+
+    /** Such a file does not describe its replacement. So the second process is stopped, unless only that one runs. */
+    static UnitFile.Content complete(UnitFile.Content stored, Manifest manifest, KeeperContext context) {
+        if (stored.details() != null) {
+            return stored;
+        }
+        UnitRecord memo = stored.memo();
+        ProcessId first = memo.process();
+        boolean firstRuns = first != null && context.processes().isAlive(first);
+        ProcessRecord second = stored.second();
+        if (second != null) {
+            Phase phase = firstRuns || !memo.wanted() ? Phase.STOPPING : Phase.STARTING;
+            second = new ProcessRecord(
+                    second.start(),
+                    second.slot(),
+                    second.process(),
+                    second.ports(),
+                    second.claim(),
+                    details(second, phase, stored, manifest, context));
+        }
+        // A unit without argv keeps the process of an earlier manifest on record, in any phase.
+        Phase phase = memo.phase() == Phase.DOWN && (firstRuns || second != null) ? Phase.STARTING : memo.phase();
+        phase = memo.wanted() || phase == Phase.DOWN ? phase : Phase.STOPPING;
+        return new UnitFile.Content(
+                memo,
+                stored.ports(),
+                stored.claim(),
+                stored.slot(),
+                second,
+                stored.growth(),
+                details(stored.serving(), phase, stored, manifest, context),
+                null,
+                null);
+    }
+
+    private static ProcessRecord.Details details(
+            ProcessRecord process, Phase phase, UnitFile.Content stored, Manifest manifest, KeeperContext context) {
+        ErrorCounts reported = process.slot() == stored.slot() ? stored.memory().reported() : ErrorCounts.NONE;
+        // The oldest known process of the start is as close to its launch as the file allows.
+        PidFile.Launch launch = Optional.ofNullable(process.process())
+                .or(() -> phase == Phase.DOWN
+                        ? Optional.empty()
+                        : context.findMarked(manifest.unit(), process.start()).stream()
+                                .findFirst())
+                .map(id -> new PidFile.Launch(id.boot(), id.startTicks(), ""))
+                .orElse(PidFile.Launch.UNKNOWN);
+        return new ProcessRecord.Details(
+                phase,
+                manifest.source(),
+                stored.memory().sizes(),
+                WatchMark.adopted(reported, context.log(manifest.unit(), process.slot())),
+                launch);
+    }
+}

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.Template;
+import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.process.Exit;
+import dev.muster.keeper.process.PidFile;
+import dev.muster.keeper.process.ProcessFamily;
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.process.Processes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts, finds and signals the processes of the host that stand behind one {@link UnitProcess}. Confined to the keeper's event loop. */
+final class ProcessDriver {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessDriver.class);
+    private static final Exit SUCCESS = new Exit(Exit.Cause.EXIT, 0);
+
+    private final UnitProcess process;
+    private final Manifest manifest;
+    private final KeeperContext context;
+    private final Processes processes;
+    private final Optional<PidFile> pidFile;
+    private final long oomKills;
+
+    /** Only while it runs, and if this keeper has started it. Other processes are polled. */
+    private @Nullable Process child;
+
+    /** Empty after the end, because the host uses the number of a session again. */
+    private Optional<ProcessFamily> family = Optional.empty();
+
+    private @Nullable Exit exit;
+
+    ProcessDriver(UnitProcess process, KeeperContext context) {
+        this.process = process;
+        this.manifest = process.manifest();
+        this.context = context;
+        this.processes = context.processes();
+        this.pidFile = manifest.pidFile().map(path -> new PidFile(path, processes));
+        this.oomKills = processes.oomKills();
+    }
+
+    /** Determines what has to be in the unit's file before the process exists. */
+    void prepare() throws IOException {
+        process.allocated(new UnitPorts(manifest, context.ports()).allocate(process.ports(), false));
+        process.launching(
+                pidFile.isPresent() ? pidFile.get().beforeLaunch() : PidFile.Launch.UNKNOWN,
+                WatchMark.atEndOf(context.log(manifest.unit(), process.slot())));
+    }
+
+    /** Starts the program. The future completes when that ends. */
+    CompletableFuture<?> launch() throws IOException {
+        Process started = new UnitPrograms(process, context)
+                .start(process.command(), context.marker(manifest.unit(), process.start()));
+        child = started;
+        // If the process has ended already, an id that matches no process stands for it.
+        ProcessId id = processes.find(started.pid()).orElse(new ProcessId("", started.pid(), 0));
+        family = Optional.of(ProcessFamily.ofLeader(processes, id));
+        if (pidFile.isEmpty()) {
+            process.identified(id);
+        }
+        return started.onExit();
+    }
+
+    /** Looks for what the previous keeper has left running. Returns whether anything remains to be supervised. */
+    boolean adopt() {
+        Optional<ProcessId> stored = process.id();
+        if (stored.filter(processes::isAlive).isPresent()) {
+            follow(stored.get());
+            return true;
+        }
+        if (followPidFile()) {
+            return true;
+        }
+        // Only the mark proves that a session with the stored number is still that of the unit.
+        Optional<ProcessId> oldest = context.findMarked(manifest.unit(), process.start()).stream()
+                .filter(id -> stored.isEmpty()
+                        || processes.sessionOf(id) == stored.get().pid())
+                .findFirst();
+        if (oldest.isEmpty()) {
+            return false;
+        }
+        ProcessId found = oldest.get();
+        long session = processes.sessionOf(found);
+        if (stored.isEmpty() && pidFile.isPresent()) {
+            family = Optional.of(ProcessFamily.ofDaemon(processes, found, process.launch()));
+            return true;
+        }
+        if (session == found.pid()) {
+            follow(found);
+            return true;
+        }
+        // The process has ended, and has left others behind.
+        family = stored.map(leader -> ProcessFamily.ofLeader(processes, leader))
+                .or(() -> Optional.of(ProcessFamily.ofDaemon(processes, found, process.launch())));
+        if (!process.isRetiring()) {
+            kill();
+            family = Optional.empty();
+        }
+        return family.isPresent();
+    }
+
+    /**
+     * Follows a daemon that has appeared, or has taken over from an ended one, as in a binary upgrade of nginx. Returns
+     * whether there is one.
+     */
+    boolean followPidFile() {
+        reapChild();
+        Optional<ProcessId> known = process.id();
+        if (pidFile.isEmpty()
+                || child != null
+                || exit != null
+                || known.filter(processes::isAlive).isPresent()) {
+            return false;
+        }
+        Optional<ProcessId> daemon = pidFile.get()
+                .read(process.launch())
+                .filter(id -> known.isEmpty() || known.get().pid() != id.pid());
+        daemon.ifPresent(this::follow);
+        if (daemon.isPresent() && process.phase() == Phase.STOPPING) {
+            terminate();
+        }
+        return daemon.isPresent();
+    }
+
+    private void follow(ProcessId id) {
+        LOG.info("{}: adopted the running process {}", manifest.unit(), id.pid());
+        process.identified(id);
+        family = Optional.of(
+                pidFile.isPresent()
+                        ? ProcessFamily.ofDaemon(processes, id, process.launch())
+                        : ProcessFamily.ofLeader(processes, id));
+    }
+
+    /** Returns the exit when the process has ended. After a planned end, the processes that remain have to end, too. */
+    Optional<Exit> pollExit(Instant now) {
+        reapChild();
+        boolean isGone =
+                child == null && process.id().map(id -> !processes.isAlive(id)).orElse(!process.isActive());
+        if (exit == null && isGone && !followPidFile()) {
+            exit = Exit.UNKNOWN;
+        }
+        if (process.phase() == Phase.STOPPING
+                && now.isAfter(process.since().plus(manifest.grace().dividedBy(2)))) {
+            family.ifPresent(ProcessFamily::terminateBelowShells);
+        }
+        if (exit == null
+                || (process.isRetiring()
+                        && family.filter(ProcessFamily::terminateOrphans).isPresent())) {
+            return Optional.empty();
+        }
+        // What remains of a crash would keep ports and files open.
+        kill();
+        family = unknownDaemon().map(daemon -> ProcessFamily.ofDaemon(processes, daemon, process.launch()));
+        return family.isPresent() ? Optional.empty() : Optional.ofNullable(exit);
+    }
+
+    /** A daemon may have left the session of its starter before the start was abandoned. */
+    private Optional<ProcessId> unknownDaemon() {
+        return pidFile.filter(file -> process.id().isEmpty())
+                .flatMap(file -> file.read(process.launch())
+                        .or(() -> context.findMarked(manifest.unit(), process.start()).stream()
+                                .findFirst()));
+    }
+
+    private void reapChild() {
+        Process ended = child;
+        if (ended != null && !ended.isAlive()) {
+            child = null;
+            Exit result = Exit.ofChild(ended.exitValue(), processes.oomKills() > oomKills);
+            exit = pidFile.isPresent() && result.equals(SUCCESS) ? null : result;
+        }
+    }
+
+    /** Runs the stop command or sends SIGTERM. A command without a port could reach the other process of the unit. */
+    void stop(boolean isAlone) {
+        if (manifest.stop().isEmpty() || !(isAlone || manifest.stop().stream().anyMatch(Template::hasPort))) {
+            terminate();
+            return;
+        }
+        UnitPrograms programs = new UnitPrograms(process, context);
+        context.workers().execute(() -> {
+            int exitCode = programs.run(manifest.stop());
+            LOG.info("{}: the stop command ended with {}", manifest.unit(), exitCode);
+            if (exitCode != 0) {
+                context.loop().execute(this::terminate);
+            }
+        });
+    }
+
+    private void terminate() {
+        family.ifPresent(ProcessFamily::terminate);
+    }
+
+    void kill() {
+        family.ifPresent(ProcessFamily::kill);
+    }
+
+    void dumpAndKill() {
+        Optional<ProcessId> jvm = process.jvm().process().or(process::id);
+        Path log = context.log(manifest.unit(), process.slot());
+        Path dump = context.data().resolve("dumps").resolve(manifest.unit() + "." + process.start() + ".threads");
+        context.workers().execute(() -> {
+            jvm.ifPresent(id -> new ThreadDumpWriter(processes, context.signals()).write(id, log, dump));
+            context.loop().execute(this::kill);
+        });
+    }
+}

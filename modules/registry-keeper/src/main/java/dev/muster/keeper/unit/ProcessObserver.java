@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.MemoryErrorBundle;
+import dev.muster.keeper.memory.MemoryWatch;
+import dev.muster.keeper.memory.Observation;
+import dev.muster.keeper.process.Exit;
+import dev.muster.keeper.process.ProcessId;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells the state machine what one process does: its end, the results of its probes, and its memory. Confined to the keeper's event loop. */
+final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessObserver.class);
+
+    private final UnitProcess process;
+    private final UnitStateMachine machine;
+    private final KeeperContext context;
+    private final Runnable afterProbe;
+    private final ProcessDriver driver;
+    private final UnitProbes probes;
+    private @Nullable MemoryWatch watch;
+    private @Nullable ProcessId watched;
+
+    /** {@code afterProbe} runs when the result of a probe may have led to actions. */
+    ProcessObserver(UnitProcess process, UnitStateMachine machine, KeeperContext context, Runnable afterProbe) {
+        this.process = process;
+        this.machine = machine;
+        this.context = context;
+        this.afterProbe = afterProbe;
+        this.driver = new ProcessDriver(process, context);
+        this.probes = new UnitProbes(process.manifest(), context);
+    }
+
+    ProcessDriver driver() {
+        return driver;
+    }
+
+    /** Reports whether a process of the previous keeper still runs. */
+    void adopt() throws IOException {
+        boolean runs = process.phase() != Phase.DOWN && driver.adopt();
+        process.allocated(new UnitPorts(process.manifest(), context.ports()).allocate(process.ports(), runs));
+        if (runs) {
+            machine.adopted(process);
+        } else if (process.phase() != Phase.DOWN) {
+            process.id().ifPresent(id -> report(jvm -> jvm.examineExit(Exit.UNKNOWN)));
+            machine.vanished(process, now());
+        }
+    }
+
+    void observe() {
+        if (process.phase() == Phase.DOWN) {
+            return;
+        }
+        if (process.id().isEmpty() && driver.followPidFile()) {
+            machine.started(process, now());
+        }
+        Optional<Exit> exit = driver.pollExit(now());
+        if (exit.isPresent()) {
+            LOG.info("{}: process {} ended: {}", process.manifest().unit(), process.pid(), exit.get());
+            report(jvm -> jvm.examineExit(exit.get()));
+            machine.exited(process, exit.get(), now());
+        } else if (process.isOverdue(now())) {
+            report(MemoryWatch::examineHang);
+            machine.timedOut(process, now());
+        } else {
+            report(MemoryWatch::poll);
+            process.id().ifPresent(id -> probes.probe(process.phase(), id, process.ports(), now(), this));
+        }
+    }
+
+    @Override
+    public void ready(boolean ready) {
+        if (process.isActive() && ready != (process.phase() == Phase.READY)) {
+            // A process with the wrong size should not get calls first.
+            report(MemoryWatch::poll);
+            machine.readinessProbed(process, ready, now());
+            afterProbe.run();
+        }
+    }
+
+    @Override
+    public void hung(String reason) {
+        if (process.isServing()) {
+            report(MemoryWatch::examineHang);
+            machine.hung(process, reason, now());
+            afterProbe.run();
+        }
+    }
+
+    /** Writes the bundle of this process on a worker thread, and returns what it shows. */
+    CompletableFuture<String> diagnose(Replacement replacement) {
+        Manifest manifest = process.manifest();
+        MemoryIncident incident = replacement.incident();
+        MemoryErrorBundle bundle = new MemoryErrorBundle(
+                manifest.unit(),
+                incident.name(),
+                Optional.of(context.log(manifest.unit(), 1 - process.slot())).filter(log -> replacement.overlaps()),
+                manifest.source().text(),
+                incident.facts());
+        MemoryWatch jvm = watch();
+        boolean hasEnded = process.phase() == Phase.DOWN;
+        // What the previous keeper got from the living process is better than a bundle without it.
+        return CompletableFuture.supplyAsync(
+                () -> hasEnded && context.archive().open(incident.name()).isPresent()
+                        ? ""
+                        : jvm.storeBundle(bundle, context.archive()),
+                context.workers());
+    }
+
+    @Override
+    public void close() {
+        if (watch != null) {
+            watch.close();
+        }
+    }
+
+    private void report(Function<MemoryWatch, Observation> look) {
+        machine.observed(process, look.apply(watch()), now());
+    }
+
+    /** Without a known process, the watch still has the log of the start. */
+    private MemoryWatch watch() {
+        ProcessId id = process.id().orElse(new ProcessId("", 0, 0));
+        if (watch == null || !id.equals(watched)) {
+            close();
+            watched = id;
+            watch = MemoryWatch.start(
+                    context.processes(),
+                    id,
+                    context.log(process.manifest().unit(), process.slot()),
+                    process.error().mark(),
+                    process.manifest().replacesEarly(),
+                    context.clock());
+        }
+        return watch;
+    }
+
+    private Instant now() {
+        return context.clock().instant();
+    }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.muster.config.Values;
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.RunningManifest;
+import dev.muster.keeper.memory.MemoryOption;
+import dev.muster.keeper.process.ProcessId;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Adds the fields that only a unit with a process has to its status. Stateless. */
+final class ProcessStatus {
+    private ProcessStatus() {}
+
+    static void addTo(JsonObject status, UnitStateMachine machine, Manifest loaded, long hostBytes) {
+        UnitProcess serving = machine.serving();
+        boolean runs = serving.phase() != Phase.DOWN;
+        status.addProperty(
+                "end",
+                !runs && serving.hasExceededGrace()
+                        ? "it did not end within its grace of " + Values.text(loaded.grace()) + " and was killed"
+                        : "");
+        status.addProperty("changed", runs && RunningManifest.isOutdated(serving.manifest(), loaded));
+        status.addProperty("unwatched", runs ? serving.jvm().limitation() : "");
+        status.add("sizes", sizes(serving, machine.grownSizes(), hostBytes));
+        machine.processes().stream().skip(1).forEach(other -> {
+            JsonObject second = new JsonObject();
+            second.addProperty("role", other.start() > serving.start() ? "successor" : "predecessor");
+            second.addProperty("pid", other.id().map(ProcessId::pid).orElse(0L));
+            second.addProperty("phase", other.phase().name().toLowerCase(Locale.ROOT));
+            status.add("second", second);
+        });
+    }
+
+    /** The heap of a JVM, and each size that has grown. */
+    private static JsonArray sizes(UnitProcess process, Map<MemoryOption, Long> next, long hostBytes) {
+        JsonArray sizes = new JsonArray();
+        boolean hasJvm =
+                process.phase() != Phase.DOWN && process.jvm().process().isPresent();
+        for (MemoryOption option : MemoryOption.values()) {
+            Long grown = next.get(option);
+            Optional<Long> inForce = hasJvm ? process.size(option) : Optional.empty();
+            if (inForce.isPresent()
+                    && (option == MemoryOption.HEAP || process.sizes().containsKey(option))) {
+                String origin;
+                if (inForce.get().equals(process.sizes().get(option))) {
+                    origin = grown == null ? "grown until the next start" : "grown";
+                } else {
+                    origin = process.options().requested(option, hostBytes) > 0 ? "configured" : "default";
+                }
+                sizes.add(size(option, inForce.get(), origin));
+            }
+            if (grown != null && !inForce.equals(Optional.of(grown))) {
+                boolean isIgnored =
+                        inForce.isPresent() && grown.equals(process.sizes().get(option));
+                sizes.add(size(
+                        option,
+                        grown,
+                        isIgnored ? "ignored: the start script drops _JAVA_OPTIONS" : "grown for the next start"));
+            }
+        }
+        return sizes;
+    }
+
+    private static JsonObject size(MemoryOption option, long bytes, String origin) {
+        JsonObject size = new JsonObject();
+        size.addProperty("option", option.option(bytes));
+        size.addProperty("bytes", bytes);
+        size.addProperty("origin", origin);
+        return size;
+    }
+}

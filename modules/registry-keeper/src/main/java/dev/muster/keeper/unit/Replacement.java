@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The progress of one replacement, from its announcement to its outcome. {@link UnitProcesses} takes the steps. No I/O; not thread-safe. */
+final class Replacement {
+    static final int MAX_ATTEMPTS = 3;
+    private static final Duration BACKOFF = Duration.ofSeconds(1);
+
+    // The time that the bundle may delay the end of the old process.
+    private static final Duration BESIDE_SUCCESSOR = Duration.ofMinutes(6);
+    private static final Duration HUNG_BESIDE_SUCCESSOR = Duration.ofMinutes(1);
+    private static final Duration ALONE = Duration.ofMinutes(1);
+    private static final Duration HUNG_ALONE = Duration.ofSeconds(15);
+
+    /**
+     * The form in the unit's file.
+     *
+     * @param old identifies the process that is replaced
+     * @param diagnosis what its bundle shows; null until that is written
+     */
+    record Stored(
+            MemoryIncident incident,
+            ProcessRecord old,
+            boolean overlaps,
+            int failedAttempts,
+            @Nullable String diagnosis) {}
+
+    private final MemoryIncident incident;
+    private final UnitProcess old;
+    private final boolean overlaps;
+    private int failedAttempts;
+    private Instant nextStep = Instant.MIN;
+    private boolean isDiagnosing;
+    private @Nullable String diagnosis;
+
+    Replacement(MemoryIncident incident, UnitProcess old, boolean overlaps) {
+        this.incident = incident;
+        this.old = old;
+        this.overlaps = overlaps;
+    }
+
+    Replacement(Stored stored, UnitProcess old) {
+        this(stored.incident(), old, stored.overlaps());
+        failedAttempts = stored.failedAttempts();
+        diagnosis = stored.diagnosis();
+    }
+
+    Stored toRecord() {
+        return new Stored(
+                incident,
+                new ProcessRecord(old.start(), old.slot(), old.id().orElse(null), Map.of(), "", null),
+                overlaps,
+                failedAttempts,
+                diagnosis);
+    }
+
+    MemoryIncident incident() {
+        return incident;
+    }
+
+    UnitProcess old() {
+        return old;
+    }
+
+    /** Whether the successor starts beside the old process. */
+    boolean overlaps() {
+        return overlaps;
+    }
+
+    /** Whether a successor may be started, or switched to. */
+    boolean isDue(Instant now) {
+        return !now.isBefore(nextStep);
+    }
+
+    void awaitRegistry() {
+        nextStep = Instant.MAX;
+    }
+
+    void retrySoon(Instant now) {
+        nextStep = now.plus(BACKOFF);
+    }
+
+    /** Counts a successor that has failed. Returns whether a further one is tried. */
+    boolean retryAfterFailure(Instant now) {
+        nextStep = now.plus(BACKOFF.multipliedBy(1L << failedAttempts));
+        return ++failedAttempts < MAX_ATTEMPTS;
+    }
+
+    /** Returns true once, when the old process gets no more calls. The process is then kept for its bundle. */
+    boolean beginDiagnosis(Instant now) {
+        if (isDiagnosing || diagnosis != null || !old.isDrained(now)) {
+            return false;
+        }
+        isDiagnosing = true;
+        Duration ifHung = overlaps ? HUNG_BESIDE_SUCCESSOR : HUNG_ALONE;
+        Duration ifDrained = overlaps ? BESIDE_SUCCESSOR : ALONE;
+        old.keepUntil(now.plus(old.phase() == Phase.HUNG ? ifHung : ifDrained));
+        return true;
+    }
+
+    /** The bundle is written, as far as possible. */
+    void diagnosed(String summary) {
+        diagnosis = summary;
+    }
+
+    Optional<String> diagnosis() {
+        return Optional.ofNullable(diagnosis);
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.keeper.incident.Incident;
+import dev.muster.keeper.incident.IncidentJournal;
+import dev.muster.reserved.IncidentType;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Completes the journal of a keeper that has ended at any moment. Stateless. */
+public final class UnfinishedIncidents {
+    private UnfinishedIncidents() {}
+
+    /**
+     * Appends the incidents of decisions that are stored and not journaled. Then gives each announcement an outcome,
+     * unless its replacement will be continued.
+     *
+     * @param folder has the files of the units
+     */
+    public static void settle(IncidentJournal journal, Path folder) throws IOException {
+        Map<String, UnitFile.Content> files = new TreeMap<>();
+        UnitFile.unitsIn(folder).forEach(unit -> files.put(unit, UnitFile.peek(folder, unit)));
+        for (Incident incident :
+                missing(journal.newest(Integer.MAX_VALUE, each -> true), files, System.currentTimeMillis())) {
+            journal.append(incident);
+        }
+    }
+
+    static List<Incident> missing(List<Incident> journal, Map<String, UnitFile.Content> files, long nowMillis) {
+        List<Incident> missing = new ArrayList<>();
+        Set<String> continued = new HashSet<>();
+        files.forEach((unit, file) -> {
+            Stream.ofNullable(file.incidents())
+                    .flatMap(List::stream)
+                    .filter(decided -> journal.stream().noneMatch(written -> isSame(decided, written)))
+                    .forEach(missing::add);
+            Optional.ofNullable(file.replacement())
+                    .ifPresent(running ->
+                            continued.add(unit + "." + running.incident().name()));
+        });
+        Map<String, Incident> open = new LinkedHashMap<>();
+        Stream.concat(journal.stream(), missing.stream()).forEach(incident -> {
+            Optional<IncidentType> type = IncidentType.of(incident.type());
+            if (type.filter(IncidentType::isBefore).isPresent()) {
+                open.put(incident.id(), incident);
+            } else if (type.filter(IncidentType::isOutcome).isPresent()) {
+                open.remove(incident.id());
+            }
+        });
+        open.keySet().removeAll(continued);
+        open.values()
+                .forEach(before -> missing.add(new Incident(
+                        0,
+                        before.id(),
+                        nowMillis,
+                        IncidentType.INTERRUPTED.name(),
+                        before.unit(),
+                        before.namespace(),
+                        before.service(),
+                        before.instance(),
+                        "the keeper ended before the outcome was known")));
+        return missing;
+    }
+
+    private static boolean isSame(Incident one, Incident other) {
+        return one.id().equals(other.id()) && one.type().equals(other.type()) && one.atMillis() == other.atMillis();
+    }
+}

@@ -1,0 +1,355 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.RunningManifest;
+import dev.muster.keeper.memory.JvmFacts;
+import dev.muster.keeper.memory.LaunchCommand;
+import dev.muster.keeper.memory.MemoryOption;
+import dev.muster.keeper.memory.Observation;
+import dev.muster.keeper.memory.SizeOptions;
+import dev.muster.keeper.memory.WatchMark;
+import dev.muster.keeper.process.PidFile;
+import dev.muster.keeper.process.ProcessId;
+import dev.muster.keeper.unit.Action.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One process of a unit from its start to its end, with the manifest that has started it. It decides the status of its
+ * instance, and has the one stop procedure: drain, wait for a bundle, ask to end, wait for the grace, kill. No I/O; not
+ * thread-safe.
+ */
+final class UnitProcess {
+    private final long start;
+    private final int slot;
+    private final Manifest manifest;
+    private final Map<MemoryOption, Long> sizes;
+    private final Consumer<Action> actions;
+    private final PendingError error;
+    private Phase phase;
+    private Instant since;
+    private @Nullable ProcessId id;
+    private Map<String, Integer> ports;
+    private String claim;
+    private PidFile.Launch launch;
+    private JvmFacts jvm = JvmFacts.NONE;
+    private @Nullable String failure;
+    private Instant keptUntil = Instant.MIN;
+    private boolean wasReady;
+    private boolean isStandby;
+    private boolean isKilled;
+
+    /** Continues from a record. {@code loaded} is the manifest that the keeper has now. */
+    UnitProcess(
+            ProcessRecord record,
+            ProcessRecord.Details details,
+            Manifest loaded,
+            Consumer<Action> actions,
+            Instant now) {
+        this.start = record.start();
+        this.slot = record.slot();
+        this.id = record.process();
+        this.ports = record.ports();
+        this.claim = record.claim();
+        this.phase = details.phase();
+        this.manifest = phase == Phase.DOWN ? loaded : RunningManifest.of(details.manifest(), loaded);
+        this.sizes = details.sizes();
+        this.launch = details.launch();
+        this.error = new PendingError(details.mark());
+        this.actions = actions;
+        this.since = now;
+        this.wasReady = phase != Phase.STARTING;
+    }
+
+    ProcessRecord toRecord() {
+        return new ProcessRecord(
+                start,
+                slot,
+                phase == Phase.DOWN ? null : id,
+                ports,
+                claim,
+                new ProcessRecord.Details(phase, manifest.source(), sizes, error.mark(), launch));
+    }
+
+    long start() {
+        return start;
+    }
+
+    int slot() {
+        return slot;
+    }
+
+    Manifest manifest() {
+        return manifest;
+    }
+
+    /** The grown sizes that the process got. */
+    Map<MemoryOption, Long> sizes() {
+        return sizes;
+    }
+
+    Phase phase() {
+        return phase;
+    }
+
+    Instant since() {
+        return since;
+    }
+
+    /** Stays known after the end. */
+    Optional<ProcessId> id() {
+        return Optional.ofNullable(id);
+    }
+
+    /** The process id for a text. */
+    String pid() {
+        return id == null ? "unknown" : Long.toString(id.pid());
+    }
+
+    Map<String, Integer> ports() {
+        return ports;
+    }
+
+    PidFile.Launch launch() {
+        return launch;
+    }
+
+    JvmFacts jvm() {
+        return jvm;
+    }
+
+    PendingError error() {
+        return error;
+    }
+
+    /** Why the process hangs or has ended, unless the end was planned. */
+    Optional<String> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    boolean wasReady() {
+        return wasReady;
+    }
+
+    /** Whether the process is a successor that must get no calls yet. */
+    boolean isStandby() {
+        return isStandby;
+    }
+
+    boolean isServing() {
+        return phase == Phase.READY || phase == Phase.UNREADY;
+    }
+
+    /** Whether nobody has decided to end the process. */
+    boolean isActive() {
+        return phase == Phase.STARTING || isServing();
+    }
+
+    boolean isRetiring() {
+        return phase == Phase.DRAINING || phase == Phase.STOPPING;
+    }
+
+    /** Whether the process has used up its time for becoming ready. */
+    boolean isOverdue(Instant now) {
+        return (phase == Phase.STARTING || (isStandby && phase == Phase.UNREADY)) && hasElapsed(manifest.start(), now);
+    }
+
+    /** Whether the process is ending, and no caller depends on it any more. */
+    boolean isDrained(Instant now) {
+        return phase == Phase.DRAINING ? !wasReady || hasElapsed(manifest.drain(), now) : !isActive();
+    }
+
+    boolean hasProbe() {
+        return manifest.ready().isPresent() || manifest.alive().isPresent();
+    }
+
+    /** Whether the observed JVM is the program. A start script may run other JVMs first. */
+    boolean isJvmCertain(Instant now) {
+        return jvm.process().equals(id()) || (isServing() && (hasProbe() || hasElapsed(manifest.start(), now)));
+    }
+
+    /** The command of the manifest with the grown sizes. */
+    LaunchCommand command() {
+        LaunchCommand command = new LaunchCommand(manifest.argv(), manifest.environment());
+        for (var size : new TreeMap<>(sizes).entrySet()) {
+            command = command.with(size.getKey(), size.getValue());
+        }
+        return command;
+    }
+
+    /** The options of the JVM; until they are known, those of its command. */
+    SizeOptions options() {
+        return jvm.options().map(SizeOptions::new).orElseGet(() -> command().options());
+    }
+
+    /** The size in force. */
+    Optional<Long> size(MemoryOption option) {
+        return options().size(option).or(() -> Optional.ofNullable(jvm.sizes().get(option)));
+    }
+
+    // ---- facts from the host
+    // -----------------------------------------------------------------------------------------
+
+    void allocated(Map<String, Integer> newPorts) {
+        ports = newPorts;
+    }
+
+    void launching(PidFile.Launch newLaunch, WatchMark mark) {
+        launch = newLaunch;
+        error.add(List.of(), mark, since);
+    }
+
+    void identified(ProcessId newId) {
+        id = newId;
+    }
+
+    void registered(String newClaim) {
+        claim = newClaim;
+    }
+
+    void observed(Observation observation, Instant now) {
+        jvm = observation.jvm();
+        error.add(observation.errors(), observation.mark(), now);
+    }
+
+    // ---- transitions
+    // -------------------------------------------------------------------------------------------------
+
+    /** Returns whether the phase has changed. */
+    boolean probed(boolean ready, Instant now) {
+        boolean changes = ready ? phase == Phase.STARTING || phase == Phase.UNREADY : phase == Phase.READY;
+        if (changes) {
+            wasReady = true;
+            enter(ready ? Phase.READY : Phase.UNREADY, now);
+        }
+        return changes;
+    }
+
+    void standBy() {
+        isStandby = true;
+    }
+
+    void takeOver() {
+        isStandby = false;
+        publish();
+    }
+
+    /** Begins the stop procedure. */
+    void retire(Instant now) {
+        if (isActive()) {
+            enter(Phase.DRAINING, now);
+        }
+    }
+
+    /** Ends the stop procedure if the process was not yet asked to end. Returns whether it serves again. */
+    boolean serveAgain(Instant now) {
+        if (phase == Phase.DRAINING) {
+            enter(Phase.READY, now);
+        }
+        return isServing();
+    }
+
+    void hang(String reason, Instant now) {
+        failure = reason;
+        enter(Phase.HUNG, now);
+    }
+
+    /** Delays the end of a drained or hung process. */
+    void keepUntil(Instant end) {
+        keptUntil = end;
+    }
+
+    void release() {
+        keptUntil = Instant.MIN;
+    }
+
+    /** Repeats what the previous keeper may have decided and not done. */
+    void adopted() {
+        publish();
+        if (phase == Phase.STOPPING) {
+            order(Step.STOP);
+        }
+    }
+
+    /** Takes the next step of the stop procedure, if one is due. */
+    void tick(Instant now) {
+        if (phase == Phase.DOWN || !isDrained(now) || now.isBefore(keptUntil)) {
+            return;
+        }
+        if (phase == Phase.DRAINING) {
+            enter(Phase.STOPPING, now);
+            order(Step.STOP);
+        } else if (phase == Phase.HUNG && !isKilled) {
+            kill(Step.DUMP_AND_KILL, now);
+        } else if (hasElapsed(manifest.grace(), now)) {
+            kill(Step.KILL, now);
+        }
+    }
+
+    /** Whether a planned end has needed SIGKILL. */
+    boolean hasExceededGrace() {
+        return isKilled && failure == null;
+    }
+
+    void ended(String reason, Instant now) {
+        end(reason, now);
+        publish();
+    }
+
+    /** The process has ended while no keeper ran. The session of the previous keeper may still list it as UP. */
+    void vanished(Instant now) {
+        end("ended while no keeper ran", now);
+        order(Step.LIST_DOWN);
+    }
+
+    /** Orders the status that the instance should have. */
+    void publish() {
+        switch (phase) {
+            case READY -> order(isStandby ? Step.LIST_DOWN : Step.LIST_UP);
+            case STARTING, UNREADY, HUNG, DRAINING -> {
+                if (wasReady || isStandby) {
+                    order(phase == Phase.DRAINING ? Step.LIST_DRAINING : Step.LIST_DOWN);
+                }
+            }
+            case STOPPING, DOWN -> {
+                claim = "";
+                order(Step.DEREGISTER);
+            }
+        }
+    }
+
+    void order(Step step) {
+        actions.accept(new Action.OnProcess(step, this));
+    }
+
+    private void kill(Step step, Instant now) {
+        isKilled = true;
+        since = now;
+        order(step);
+    }
+
+    private void end(String reason, Instant now) {
+        if (failure == null && !isRetiring()) {
+            failure = phase == Phase.HUNG ? "hung" : reason;
+        }
+        phase = Phase.DOWN;
+        since = now;
+    }
+
+    private void enter(Phase next, Instant now) {
+        phase = next;
+        since = now;
+        publish();
+    }
+
+    private boolean hasElapsed(Duration length, Instant now) {
+        return !now.isBefore(since.plus(length));
+    }
+}
