@@ -145,6 +145,10 @@ public final class JavaClients {
                     System.err.println(Instant.now() + " " + name + ": " + e);
                     report("failure", start, 0);
                     LockSupport.parkNanos(pause.toNanos());
+                } catch (IllegalStateException closed) {
+                    if (!stopped) {
+                        throw closed;
+                    }
                 }
             }
         }
