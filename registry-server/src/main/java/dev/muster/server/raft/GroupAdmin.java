@@ -193,8 +193,10 @@ final class GroupAdmin {
         if (info.getCurrentTerm() != ended.term() || leader == null || last == null || last.getTerm() != ended.term()) {
             return;
         }
-        LOG.info("the leader {} {}; this node starts an election", ended.leader(), why);
-        startElection(leader, last);
+        if (info.isFollower() && ((PeerRpc) server.getServerRpc()).turns().tryToStand(last)) {
+            LOG.info("the leader {} {}; this node starts an election", ended.leader(), why);
+            startElection(leader, last);
+        }
     }
 
     /** Starts an election if this node is in the term 0, in which no log has entries. */

@@ -49,6 +49,7 @@ final class PeerRequests implements PeerServer.Handler {
     private final SnapshotReceiver snapshots;
     private final LogDivergence divergence;
     private final EntryVerifier verifier;
+    private final ElectionTurns turns;
     private final AppendSerializer writes = new AppendSerializer();
     private final RepeatedHeartbeats heartbeats = new RepeatedHeartbeats(System::nanoTime);
 
@@ -59,7 +60,8 @@ final class PeerRequests implements PeerServer.Handler {
             FollowerReadiness readiness,
             SnapshotReceiver snapshots,
             LogDivergence divergence,
-            EntryVerifier verifier) {
+            EntryVerifier verifier,
+            ElectionTurns turns) {
         this.server = server;
         this.votes = votes;
         this.failoverTimings = failoverTimings;
@@ -67,6 +69,7 @@ final class PeerRequests implements PeerServer.Handler {
         this.snapshots = snapshots;
         this.divergence = divergence;
         this.verifier = verifier;
+        this.turns = turns;
     }
 
     @Override
@@ -77,7 +80,9 @@ final class PeerRequests implements PeerServer.Handler {
             case REQUEST_VOTE -> {
                 var request = frame.message(RequestVoteRequestProto.parser());
                 checkRecipient(request.getServerRequest());
-                var reply = server.requestVote(request);
+                var reply = request.getPreVote() && !GroupAdmin.isLogComparison(request)
+                        ? turns.answerPreVote(request, () -> server.requestVote(request))
+                        : server.requestVote(request);
                 votes.persist();
                 yield CompletableFuture.completedFuture(reply);
             }

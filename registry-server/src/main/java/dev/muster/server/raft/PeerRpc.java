@@ -45,6 +45,7 @@ final class PeerRpc implements RaftServerRpc {
     private final FailoverTimings failoverTimings;
     private final DamagedCopies damagedCopies;
     private final CommitProgress commits;
+    private final ElectionTurns turns;
     private final PeerServer server;
     private final Map<RaftPeerId, RaftPeer> peers = new ConcurrentHashMap<>();
 
@@ -55,6 +56,7 @@ final class PeerRpc implements RaftServerRpc {
         this.failoverTimings = parts.failoverTimings();
         this.damagedCopies = parts.damagedCopies();
         this.commits = parts.commits();
+        this.turns = parts.turns();
         this.server = new PeerServer(
                 parts.listen(),
                 links.connector().security(),
@@ -65,7 +67,8 @@ final class PeerRpc implements RaftServerRpc {
                         parts.readiness(),
                         parts.snapshots(),
                         parts.divergence(),
-                        parts.verifier()));
+                        parts.verifier(),
+                        turns));
     }
 
     @Override
@@ -76,6 +79,10 @@ final class PeerRpc implements RaftServerRpc {
     @Override
     public void start() throws IOException {
         server.start();
+    }
+
+    ElectionTurns turns() {
+        return turns;
     }
 
     PeerServer port() {
@@ -103,6 +110,7 @@ final class PeerRpc implements RaftServerRpc {
             if (damagedCopies.abstains() || commits.abstains()) {
                 throw new IOException("this node has yielded, and leaves the election to the others");
             }
+            turns.beforeSending(request);
             failoverTimings.onVoteRequested();
         }
         return call(FrameKind.REQUEST_VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());

@@ -26,6 +26,7 @@ public final class PeerRpcType implements RpcType {
 
     /** What the transport and the appenders of a node use. */
     record Components(
+            ElectionTurns turns,
             InetSocketAddress listen,
             QuorumContact contact,
             PeerLinkFactory links,

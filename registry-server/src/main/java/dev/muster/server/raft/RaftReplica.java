@@ -269,6 +269,7 @@ public final class RaftReplica implements Replica {
                 .setStateMachineRegistry(id -> stateMachine)
                 .setProperties(RatisProperties.create(folder, options))
                 .setParameters(PeerRpcType.parameters(new PeerRpcType.Components(
+                        new ElectionTurns(options.electionTimeoutMin(), System::nanoTime),
                         PeerLinkFactory.parseAddress(config.listenAddress()),
                         quorumContact,
                         PeerLinkFactory.create(electionTimeouts, addresses, connector),

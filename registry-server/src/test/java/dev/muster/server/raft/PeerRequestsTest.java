@@ -247,7 +247,8 @@ final class PeerRequestsTest {
                     readiness,
                     new SnapshotReceiver(new SnapshotStore(data), fatal),
                     new LogDivergence(data, fatal),
-                    new EntryVerifier());
+                    new EntryVerifier(),
+                    new ElectionTurns(Duration.ZERO, System::nanoTime));
         }
     }
 

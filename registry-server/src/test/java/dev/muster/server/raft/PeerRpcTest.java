@@ -63,6 +63,7 @@ final class PeerRpcTest {
                 (RaftServer) Fake.of(Map.of(), RaftServer.class),
                 new PeerRpcType(),
                 new PeerRpcType.Components(
+                        new ElectionTurns(Duration.ZERO, nanos::get),
                         ANY_PORT,
                         new QuorumContact(
                                 RaftPeerId.valueOf("n1"),

@@ -54,7 +54,8 @@ final class RaftPortPingerTest {
                                             System::nanoTime),
                                     new SnapshotReceiver(new SnapshotStore(data), (cause, message, why) -> {}),
                                     new LogDivergence(data, (cause, message, why) -> {}),
-                                    new EntryVerifier()))) {
+                                    new EntryVerifier(),
+                                    new ElectionTurns(Duration.ZERO, System::nanoTime)))) {
                 server.start();
                 address = "127.0.0.1:" + server.address().getPort();
                 assertThat(ports.connectAndPing(address).join().health()).isEmpty();

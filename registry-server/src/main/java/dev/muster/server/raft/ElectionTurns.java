@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.raft;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.function.CheckedSupplier;
+
+/**
+ * Keeps two nodes that miss their leader at the same moment from splitting the votes. In Ratis each grants the other's
+ * pre-vote, and both then wait a whole timeout for the silent third node. Here a node either stands or supports another
+ * one, for a short time. Real votes are never affected. Thread-safe.
+ */
+final class ElectionTurns {
+    /** Longer than the way from a pre-vote to a vote, and shorter than the time between two rounds of a candidate. */
+    private final long turn;
+
+    private final LongSupplier nanos;
+    private TermIndex ownLog = TermIndex.INITIAL_VALUE;
+    private long asksUntil;
+    private long standsUntil;
+    private long supportsUntil;
+
+    ElectionTurns(Duration electionTimeout, LongSupplier nanos) {
+        this.nanos = nanos;
+        this.turn =
+                Math.min(electionTimeout.toNanos() / 2, Duration.ofMillis(250).toNanos());
+        asksUntil = nanos.getAsLong();
+        standsUntil = asksUntil;
+        supportsUntil = asksUntil;
+    }
+
+    /** Returns whether this node may begin an election without a pre-vote. */
+    synchronized boolean tryToStand(TermIndex lastEntry) {
+        if (lasts(supportsUntil)) {
+            return false;
+        }
+        ownLog = lastEntry;
+        standsUntil = nanos.getAsLong() + turn;
+        return true;
+    }
+
+    /** Notes a request of this node. Throws if it must not be sent. */
+    synchronized void beforeSending(RequestVoteRequestProto request) throws IOException {
+        ownLog = TermIndex.valueOf(request.getCandidateLastEntry());
+        if (!request.getPreVote()) {
+            standsUntil = nanos.getAsLong() + turn;
+        } else if (lasts(supportsUntil)) {
+            throw new IOException("this node has just granted the pre-vote of another one");
+        } else {
+            asksUntil = nanos.getAsLong() + turn;
+        }
+    }
+
+    /** Lets Ratis answer a pre-vote, unless it is the turn of this node. The longer log wins, and then the lower id. */
+    synchronized RequestVoteReplyProto answerPreVote(
+            RequestVoteRequestProto request, CheckedSupplier<RequestVoteReplyProto, IOException> ratis)
+            throws IOException {
+        boolean isLonger = TermIndex.valueOf(request.getCandidateLastEntry()).compareTo(ownLog) > 0;
+        String self = request.getServerRequest().getReplyId().toStringUtf8();
+        boolean isLower =
+                request.getServerRequest().getRequestorId().toStringUtf8().compareTo(self) < 0;
+        if (!isLonger && (lasts(standsUntil) || (lasts(asksUntil) && !isLower))) {
+            throw new IOException("this node stands for election itself");
+        }
+        RequestVoteReplyProto reply = ratis.get();
+        if (reply.getServerReply().getSuccess()) {
+            supportsUntil = nanos.getAsLong() + turn;
+        }
+        return reply;
+    }
+
+    private boolean lasts(long until) {
+        return nanos.getAsLong() - until < 0;
+    }
+}
