@@ -28,6 +28,7 @@ import dev.muster.v1.LookupResponse;
 import dev.muster.v1.Reason;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegisterResponse;
+import dev.muster.v1.RemoveMemberResponse;
 import dev.muster.v1.StatusResponse;
 import io.grpc.Status;
 import java.io.IOException;
@@ -362,6 +363,36 @@ class CallsTest {
                         refused -> assertThat(refused.fate()).isEqualTo(Fate.NOT_APPLIED))
                 .hasMessageContaining("runs an older release")
                 .hasMessageContaining("upgrade all nodes first");
+    }
+
+    @Test
+    void idempotentWriteLeavesANodeThatFallsSilent() {
+        CompletableFuture<FakeNode> silent = new CompletableFuture<>();
+        CompletableFuture<StatusResponse> silence = new CompletableFuture<>();
+        Queue<FakeNode> asked = new ConcurrentLinkedQueue<>();
+        for (FakeNode each : List.of(node, other)) {
+            each.removeMember = request -> {
+                asked.add(each);
+                if (silent.complete(each)) {
+                    FakeNode next = each == node ? other : node;
+                    each.status = question -> silence.join();
+                    next.status = question -> StatusResponse.newBuilder()
+                            .setReady(true)
+                            .setTerm(2)
+                            .setLeaderAddress(next.address())
+                            .build();
+                    silence.join();
+                }
+                return RemoveMemberResponse.getDefaultInstance();
+            };
+        }
+        try {
+            client.cluster().removeMember("n3");
+        } finally {
+            silence.complete(StatusResponse.getDefaultInstance());
+        }
+
+        assertThat(asked).containsExactlyInAnyOrder(node, other);
     }
 
     @Test

@@ -26,6 +26,8 @@ import dev.muster.v1.MembersResponse;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegisterResponse;
 import dev.muster.v1.RegistryGrpc;
+import dev.muster.v1.RemoveMemberRequest;
+import dev.muster.v1.RemoveMemberResponse;
 import dev.muster.v1.RevokeLeaseRequest;
 import dev.muster.v1.RevokeLeaseResponse;
 import dev.muster.v1.ServerFrame;
@@ -94,6 +96,8 @@ public final class FakeNode implements AutoCloseable {
     public volatile Function<RevokeLeaseRequest, RevokeLeaseResponse> revokeLease =
             request -> RevokeLeaseResponse.getDefaultInstance();
     public volatile Function<StatusRequest, StatusResponse> status = request -> StatusResponse.getDefaultInstance();
+    public volatile Function<RemoveMemberRequest, RemoveMemberResponse> removeMember =
+            request -> RemoveMemberResponse.getDefaultInstance();
     public volatile Function<MembersRequest, MembersResponse> members = request -> MembersResponse.getDefaultInstance();
 
     private final InetAddress host;
@@ -291,6 +295,11 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private final class Cluster extends ClusterGrpc.ClusterImplBase {
+        @Override
+        public void removeMember(RemoveMemberRequest request, StreamObserver<RemoveMemberResponse> out) {
+            answer(removeMember, request, out);
+        }
+
         @Override
         public void status(StatusRequest request, StreamObserver<StatusResponse> out) {
             answer(status, request, out);

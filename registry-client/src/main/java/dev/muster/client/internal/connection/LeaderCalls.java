@@ -100,7 +100,8 @@ public final class LeaderCalls {
                 Reason.WRONG_CLUSTER,
                 Fate.NOT_APPLIED,
                 "the node at " + node.address() + " belongs to a cluster that was replaced, or to another one than this"
-                        + " client uses; start the nodes of its cluster, or restart this process");
+                        + " client uses; the client follows a restore by itself; if this lasts, check its endpoints,"
+                        + " or restart this process");
     }
 
     private String first() {

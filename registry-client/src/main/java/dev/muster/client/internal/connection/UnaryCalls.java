@@ -352,7 +352,7 @@ public final class UnaryCalls {
 
         /** Whether the router may end an attempt early. Other reads may take long at a healthy node. */
         private boolean isMovable() {
-            return fixedAddress == null && (write.hasKey() || request instanceof StatusRequest);
+            return fixedAddress == null && (write.isRepeatable() || request instanceof StatusRequest);
         }
 
         /** The next attempt follows the end of this one: only then is it certain whether the request was sent. */
@@ -428,7 +428,8 @@ public final class UnaryCalls {
         private void otherClusterAnswered(Reason reason) {
             String message =
                     "the node at " + address + " belongs to a cluster that was replaced, or to another one than the"
-                            + " session and the views of this client; start the nodes of its cluster, or restart this process";
+                            + " session and the views of this client; the client follows a restore by itself;"
+                            + " if this lasts, check its endpoints, or restart this process";
             nodePool.failed(
                     route(), new CallFailure(ErrorMapper.error(Reason.REASON_WRONG_CLUSTER, message), true, true));
             attemptFailed(new CallFailure(ErrorMapper.error(reason, message), true, true));
