@@ -275,8 +275,8 @@ final class Keeper implements AutoCloseable {
             }
 
             @Override
-            public boolean lacksOwnInstance(String namespace, String service, ServiceSnapshot list) {
-                return registrations != null && registrations.isMissingFrom(namespace, service, list);
+            public boolean lacksOwnInstance(ServiceSnapshot list) {
+                return registrations != null && registrations.isMissingFrom(list);
             }
 
             @Override

@@ -218,8 +218,9 @@ final class MemoryRecoveryTest {
         host.script("start", text.formatted(JAVA, options));
         host.command("restart", "orders");
 
+        long first = host.awaitReady("orders");
         await().atMost(TestHost.TIMEOUT).until(() -> sizes().equals("-Xmx96m configured"));
-        host.awaitReady("orders");
+        assertThat(host.pid("orders")).isEqualTo(first);
         assertThat(host.incidents("orders")).hasSize(2);
     }
 

@@ -3,6 +3,7 @@ package dev.muster.keeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.TestSignals;
@@ -34,23 +35,52 @@ final class StopProcedureTest {
 
     @Test
     void programBelowAScriptGetsItsSignalAndItsGrace() throws Exception {
-        assertOrderlyStop("", "grace: 1m");
+        assertOrderlyStop("%s 0.2", "grace: 1m");
     }
 
     @Test
     void failedStopCommandIsFollowedByASignal() throws Exception {
-        assertOrderlyStop("", "stop: [/bin/false]");
+        assertOrderlyStop("%s 0.2", "stop: [/bin/false]");
     }
 
     @Tag("long")
     @Test
     void programBelowAScriptWithATrapGetsItsSignal() throws Exception {
-        assertOrderlyStop("trap 'echo trapped' TERM", "grace: 6s");
+        assertOrderlyStop("trap 'echo trapped' TERM; %s 0.2", "grace: 6s");
     }
 
-    private void assertOrderlyStop(String prelude, String key) throws Exception {
-        Path program = host.script("program", "trap 'sleep 0.2; echo clean; exit' TERM; sleep 1000 & echo runs; wait");
-        host.unit("orders", "argv: [" + host.script("start", prelude + "\n" + program + "\necho after") + "]", key);
+    @Test
+    void readerOfAPipelineOutlivesItsWriter() throws Exception {
+        assertOrderlyStop("%s 0.2 | cat", "grace: 1m");
+    }
+
+    @Tag("long")
+    @Test
+    void programBelowRunuserGetsItsWholeGrace() throws Exception {
+        assumeTrue(
+                System.getProperty("user.name").equals("root") && Files.exists(Path.of("/sbin/runuser")),
+                "needs root and runuser");
+        assertOrderlyStop("exec /sbin/runuser -u root -- %s 3", "grace: 1m");
+    }
+
+    @Test
+    void nextProcessWaitsForTheStopCommandOfTheLastOne() throws Exception {
+        host.unit(
+                "orders",
+                "argv: [" + host.script("start", "echo $$ > " + pidFile + "; echo runs; exec sleep 1000") + "]",
+                "stop: [" + host.script("stop", "kill $(cat " + pidFile + "); sleep 0.5; echo stopped") + "]");
+        host.start();
+        await().atMost(TestHost.TIMEOUT).until(() -> host.log("orders").contains("runs"));
+
+        host.command("restart", "orders");
+
+        await().atMost(TestHost.TIMEOUT).until(() -> host.log("orders").lines().count() == 3);
+        assertThat(host.log("orders").lines()).containsExactly("runs", "stopped", "runs");
+    }
+
+    private void assertOrderlyStop(String line, String key) throws Exception {
+        Path program = host.script("program", "trap 'sleep $1; echo clean; exit' TERM; sleep 1000 & echo runs; wait");
+        host.unit("orders", "argv: [" + host.script("start", line.formatted(program) + "\necho after") + "]", key);
         host.start();
         long pid = host.awaitReady("orders");
         await().atMost(TestHost.TIMEOUT).until(() -> host.log("orders").contains("runs"));

@@ -62,7 +62,9 @@ final class UnitWaiter {
                 "ready",
                 each -> hasFailed(each, start) || isReady(each, start));
         if (!isReady(last, start)) {
-            String reason = UnitView.text(last, "note");
+            String reason = UnitView.text(last, "wanted").equals("false")
+                    ? "an operator has stopped it"
+                    : UnitView.text(last, "note");
             throw new CliException(
                     ExitCode.ERROR,
                     unit + " was not ready when it ended" + (reason.isEmpty() ? "" : ": " + reason)

@@ -29,7 +29,7 @@ final class Route {
     /** A check may fail because of a temporary DNS failure or because of other files, so it is repeated. */
     private static final Duration RETRY = Duration.ofSeconds(30);
 
-    /** A unit may stay unlisted for a good reason, such as maintenance. */
+    /** A registration that hangs must not freeze the routes to other hosts. */
     private static final Duration OWN_INSTANCES_TIMEOUT = Duration.ofSeconds(10);
 
     private final Manifest.Route definition;
@@ -51,7 +51,7 @@ final class Route {
     private String rejectionReason = "";
     private Instant retryAt = Instant.MIN;
 
-    /** Null until the first list has arrived. */
+    /** Null while the list lacks no unit of this keeper. */
     private @Nullable Instant awaitsOwnUntil;
 
     Route(Manifest.Route definition, Path folder, Optional<ServiceView> view) throws IOException {
@@ -99,16 +99,16 @@ final class Route {
         checkRequired = true;
     }
 
-    /** Whether the file has to stay, because the adopted units of a new keeper have not returned to the list yet. */
+    /** Whether the file has to stay, because units have not yet returned to the list after a lost lease or a restore. */
     boolean awaitsOwnInstances(Routes.Proxy proxy, Instant now) {
-        Optional<ServiceSnapshot> list = view.flatMap(ServiceView::current);
-        if (list.isEmpty()) {
-            return true;
+        if (view.flatMap(ServiceView::current).filter(proxy::lacksOwnInstance).isEmpty()) {
+            awaitsOwnUntil = null;
+            return false;
         }
-        Instant until = awaitsOwnUntil == null ? now.plus(OWN_INSTANCES_TIMEOUT) : awaitsOwnUntil;
-        boolean awaits = now.isBefore(until) && proxy.lacksOwnInstance(definition, list.get());
-        awaitsOwnUntil = awaits ? until : Instant.MIN;
-        return awaits;
+        if (awaitsOwnUntil == null) {
+            awaitsOwnUntil = now.plus(OWN_INSTANCES_TIMEOUT);
+        }
+        return now.isBefore(awaitsOwnUntil);
     }
 
     /** The upstreams to check now; empty if the proxy's file contains them or the check has just rejected them. */

@@ -51,8 +51,8 @@ public final class Routes implements AutoCloseable {
         /** Whether a proxy process is running and has to reload changed files. */
         boolean isRunning();
 
-        /** Whether the list lacks a unit of this keeper that is ready. */
-        boolean lacksOwnInstance(Manifest.Route route, ServiceSnapshot list);
+        /** Whether the list lacks a ready unit whose registration by this keeper is on its way. */
+        boolean lacksOwnInstance(ServiceSnapshot list);
 
         /** The check rejected routes or some of their upstreams. */
         void routesRejected(String reason);

@@ -65,8 +65,8 @@ public final class HeapCourse {
                 .distinct()
                 .filter(sample -> sample.equals(last) || last.millis() - sample.millis() >= 1000)
                 .map(sample -> Math.round(100 * sample.level()) + "% "
-                        + (sample.equals(last) ? "now" : (last.millis() - sample.millis()) / 1000 + " s ago"))
-                .collect(Collectors.joining(", ", "heap of " + (last.max() >> 20) + " MB: ", ""));
+                        + (sample.equals(last) ? "(now)" : "(" + (last.millis() - sample.millis()) / 1000 + " s ago)"))
+                .collect(Collectors.joining(", ", "heap of " + (last.max() >> 20) + " MB after collections: ", ""));
     }
 
     /** All samples as CSV. {@code now} and {@code nowMillis} are the same moment on both clocks. */

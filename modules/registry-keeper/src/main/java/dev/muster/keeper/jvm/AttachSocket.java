@@ -151,6 +151,9 @@ final class AttachSocket {
     }
 
     private AttachException notAJvm() {
+        if (JvmFiles.isEnding(process)) {
+            return processEnded();
+        }
         return new AttachException(Kind.REFUSED, "process " + process.pid() + " is not a HotSpot JVM");
     }
 

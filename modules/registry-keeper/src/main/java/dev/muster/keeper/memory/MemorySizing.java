@@ -46,7 +46,8 @@ public final class MemorySizing {
             return new Refused(
                     Reason.MAX_RESTARTS,
                     restarts + " replacements did not help (expected: fewer than " + policy.maxRestarts()
-                            + "); look for a leak in the heap dumps, or raise the maximum");
+                            + "); look for a leak in the heap dumps, or raise the size or memory.restarts;"
+                            + " 'muster keeper reset-memory' renews the budget");
         }
         MemoryOption option = matchingOption.get();
         Optional<Long> from = size(option, options, effectiveSizes);

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.process;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +17,9 @@ import java.util.stream.Stream;
  */
 public final class ProcessFamily {
     private static final Pattern SHELL = Pattern.compile(".*/(?:(?:ba|da|a|k|z)?sh|busybox)");
+
+    /** These kill their child two seconds after SIGTERM, so the child gets the signal instead. */
+    private static final Pattern IMPATIENT = Pattern.compile(".*/(?:su|runuser)");
 
     private final Processes processes;
     private final Signals signals;
@@ -51,12 +57,16 @@ public final class ProcessFamily {
         terminateOnce(head);
     }
 
-    /** Sends SIGTERM to each member whose parent has ended. Returns whether any member remains. */
+    /**
+     * Sends SIGTERM to each member whose parent has ended. In a pipeline, a reader such as {@code tee} follows its writer.
+     * Returns whether any member remains.
+     */
     public boolean terminateOrphans() {
         List<ProcessId> members = members();
         Set<Long> pids = members.stream().map(ProcessId::pid).collect(Collectors.toSet());
         members.stream()
                 .filter(member -> !pids.contains(processes.parentPid(member)))
+                .filter(member -> !readsFromAnother(member, members))
                 .toList()
                 .forEach(this::terminateOnce);
         return !members.isEmpty();
@@ -64,8 +74,10 @@ public final class ProcessFamily {
 
     /** Passes SIGTERM on for shells. A shell with a trap handles the signal only after its foreground command has ended. */
     public void terminateBelowShells() {
-        Set<Long> shells =
-                terminated.stream().filter(this::isShell).map(ProcessId::pid).collect(Collectors.toSet());
+        Set<Long> shells = terminated.stream()
+                .filter(id -> runs(id, SHELL))
+                .map(ProcessId::pid)
+                .collect(Collectors.toSet());
         original.stream()
                 .filter(member -> shells.contains(processes.parentPid(member)))
                 .forEach(this::terminateOnce);
@@ -78,21 +90,50 @@ public final class ProcessFamily {
 
     private List<ProcessId> members() {
         return Stream.concat(
-                        processes.findSession(session).stream().filter(member -> !member.equals(head)),
+                        Stream.concat(
+                                        processes.findSession(session).stream(),
+                                        terminated.stream().filter(processes::isAlive))
+                                .distinct()
+                                .filter(member -> !member.equals(head)),
                         Stream.of(head).filter(processes::isAlive))
                 .toList();
     }
 
-    private boolean isShell(ProcessId id) {
+    private static boolean readsFromAnother(ProcessId reader, List<ProcessId> members) {
+        String input = openFile(reader, 0);
+        return input.startsWith("pipe:")
+                && members.stream()
+                        .anyMatch(writer ->
+                                !writer.equals(reader) && openFile(writer, 1).equals(input));
+    }
+
+    private static String openFile(ProcessId id, int descriptor) {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/" + id.pid() + "/fd/" + descriptor))
+                    .toString();
+        } catch (IOException closedOrHidden) {
+            return "";
+        }
+    }
+
+    private static boolean runs(ProcessId id, Pattern program) {
         return ProcessHandle.of(id.pid())
                 .flatMap(handle -> handle.info().command())
-                .filter(SHELL.asMatchPredicate())
+                .filter(program.asMatchPredicate())
                 .isPresent();
     }
 
     private void terminateOnce(ProcessId id) {
-        if (terminated.add(id)) {
+        if (!terminated.add(id) || !processes.isAlive(id)) {
+            return;
+        }
+        List<ProcessId> children = ProcessHandle.of(id.pid()).filter(handle -> runs(id, IMPATIENT)).stream()
+                .flatMap(ProcessHandle::children)
+                .flatMap(child -> processes.find(child.pid()).stream())
+                .toList();
+        if (children.isEmpty()) {
             signals.terminate(id);
         }
+        children.forEach(this::terminateOnce);
     }
 }

@@ -116,13 +116,22 @@ public final class UnitRegistrations implements AutoCloseable {
         thread.execute(this::reconcile);
     }
 
-    /** Whether the list of a service does not serve an instance that this keeper wants to be UP. */
-    public boolean isMissingFrom(String namespace, String service, ServiceSnapshot list) {
-        return serving.values().stream()
-                .filter(key ->
-                        key.namespace().equals(namespace) && key.service().equals(service))
-                .anyMatch(key -> list.serving().stream()
-                        .noneMatch(instance -> instance.id().equals(key.id())));
+    /** Whether the list lacks an instance that should be UP, only because it is older than the registration. */
+    public boolean isMissingFrom(ServiceSnapshot list) {
+        return serving.entrySet().stream().anyMatch(unit -> {
+            InstanceKey key = unit.getValue();
+            return key.namespace().equals(list.namespace())
+                    && key.service().equals(list.service())
+                    && list.serving().stream()
+                            .noneMatch(instance -> instance.id().equals(key.id()))
+                    && isRegisteredAfter(unit.getKey(), list.position().revision());
+        });
+    }
+
+    /** An incarnation is the revision of its registration. */
+    private boolean isRegisteredAfter(String unit, long revision) {
+        Registration registration = activeRegistration(unit);
+        return registration == null ? problem(unit).isEmpty() : registration.incarnation() > revision;
     }
 
     /** The reason why a unit is not registered as desired; empty if the registry is merely unreachable. */

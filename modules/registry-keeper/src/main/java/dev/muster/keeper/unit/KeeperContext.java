@@ -92,7 +92,7 @@ public record KeeperContext(
         void setDesired(String name, Optional<UnitRegistrations.DesiredRegistration> desired);
 
         /** See {@link UnitRegistrations#isMissingFrom}. */
-        boolean lacksOwnInstance(String namespace, String service, ServiceSnapshot list);
+        boolean lacksOwnInstance(ServiceSnapshot list);
 
         /** See {@link UnitRegistrations#problem}. */
         Optional<String> problem(String name);

@@ -56,6 +56,8 @@ final class MemoryHealing {
         } else if (stored.sizes().size() == 1) {
             stored.sizes().keySet().forEach(option -> budgets.put(option, new Budget(stored.restarts(), now)));
         }
+        // A new size in the manifest gets a new budget.
+        budgets.keySet().retainAll(grown.sizes().keySet());
     }
 
     MemoryRecord toRecord(ErrorCounts reported) {

@@ -9,21 +9,28 @@ import java.util.Set;
 
 /**
  * Allocates ports from the keeper's range. Each port belongs to one unit, and no other process listens on it at the
- * time of the allocation. Not thread-safe.
+ * time of the allocation. Ports are used in turn, because stale lists, as after a restore, still name the released ones.
+ * Not thread-safe.
  */
 public final class PortAllocator {
     private final int first;
     private final int last;
     private final Set<Integer> reserved = new HashSet<>();
 
+    private int next;
+    private boolean hasAllocated;
+
     public PortAllocator(int first, int last) {
         this.first = first;
         this.last = last;
+        this.next = first;
     }
 
     /** Marks a port as used. */
     public void reserve(int port) {
-        reserved.add(port);
+        if (reserved.add(port) && port >= next && port <= last && !hasAllocated) {
+            next = port + 1;
+        }
     }
 
     /** Makes a port available again. */
@@ -37,7 +44,10 @@ public final class PortAllocator {
      * @throws IOException if all ports are in use
      */
     int allocate() throws IOException {
-        for (int port = first; port <= last; port++) {
+        hasAllocated = true;
+        for (int tried = 0; tried <= last - first; tried++) {
+            int port = next > last ? first : next;
+            next = port + 1;
             if (!reserved.contains(port) && isFree(port)) {
                 reserved.add(port);
                 return port;

@@ -5,6 +5,7 @@ import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.Exit;
+import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.PidFile;
 import dev.muster.keeper.process.ProcessFamily;
 import dev.muster.keeper.process.ProcessId;
@@ -37,6 +38,9 @@ final class ProcessDriver {
     private Optional<ProcessFamily> family = Optional.empty();
 
     private @Nullable Exit exit;
+
+    /** It belongs to the process until it has ended, because it could act on the next one. */
+    private @Nullable Process stopCommand;
 
     ProcessDriver(UnitProcess process, KeeperContext context) {
         this.process = process;
@@ -71,6 +75,9 @@ final class ProcessDriver {
 
     /** Looks for what the previous keeper has left running. Returns whether anything remains to be supervised. */
     boolean adopt() {
+        if (process.phase() == Phase.STOPPING) {
+            killStopCommand();
+        }
         Optional<ProcessId> stored = process.id();
         if (stored.filter(processes::isAlive).isPresent()) {
             follow(stored.get());
@@ -142,6 +149,7 @@ final class ProcessDriver {
     /** Returns the exit when the process has ended. After a planned end, the processes that remain have to end, too. */
     Optional<Exit> pollExit(Instant now) {
         reapChild();
+        reapStopCommand();
         boolean isGone =
                 child == null && process.id().map(id -> !processes.isAlive(id)).orElse(!process.isActive());
         if (exit == null && isGone && !followPidFile()) {
@@ -153,7 +161,8 @@ final class ProcessDriver {
         }
         if (exit == null
                 || (process.isRetiring()
-                        && family.filter(ProcessFamily::terminateOrphans).isPresent())) {
+                        && family.filter(ProcessFamily::terminateOrphans).isPresent())
+                || stopCommand != null) {
             return Optional.empty();
         }
         // What remains of a crash would keep ports and files open.
@@ -185,14 +194,32 @@ final class ProcessDriver {
             terminate();
             return;
         }
-        UnitPrograms programs = new UnitPrograms(process, context);
-        context.workers().execute(() -> {
-            int exitCode = programs.run(manifest.stop());
-            LOG.info("{}: the stop command ended with {}", manifest.unit(), exitCode);
-            if (exitCode != 0) {
-                context.loop().execute(this::terminate);
+        try {
+            stopCommand = new UnitPrograms(process, context).startStopCommand(stopMarker());
+        } catch (IOException e) {
+            LOG.warn("{}: cannot run the stop command: {}", manifest.unit(), e.getMessage());
+            terminate();
+        }
+    }
+
+    private void reapStopCommand() {
+        Process ended = stopCommand;
+        if (ended != null && !ended.isAlive()) {
+            stopCommand = null;
+            LOG.info("{}: the stop command ended with {}", manifest.unit(), ended.exitValue());
+            if (ended.exitValue() != 0) {
+                terminate();
             }
-        });
+        }
+    }
+
+    /** The mark also finds its children, and the command of the previous keeper. */
+    private void killStopCommand() {
+        processes.findMarked(Launcher.MARK_VARIABLE + "=" + stopMarker()).forEach(context.signals()::kill);
+    }
+
+    private String stopMarker() {
+        return context.marker(manifest.unit(), process.start()) + "/stop";
     }
 
     private void terminate() {
@@ -200,6 +227,10 @@ final class ProcessDriver {
     }
 
     void kill() {
+        if (stopCommand != null) {
+            stopCommand.destroyForcibly();
+            killStopCommand();
+        }
         family.ifPresent(ProcessFamily::kill);
     }
 

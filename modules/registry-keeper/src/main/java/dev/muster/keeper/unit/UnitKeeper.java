@@ -346,9 +346,8 @@ final class UnitKeeper implements Unit {
         }
 
         @Override
-        public boolean lacksOwnInstance(Manifest.Route route, ServiceSnapshot list) {
-            return registry.lacksOwnInstance(
-                    route.namespace().isEmpty() ? context.namespace() : route.namespace(), route.service(), list);
+        public boolean lacksOwnInstance(ServiceSnapshot list) {
+            return registry.lacksOwnInstance(list);
         }
 
         @Override

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class UnitProcess {
+    /** The watch takes two seconds to tell the JVM below a script from a helper. */
+    private static final Duration JVM_TIMEOUT = Duration.ofSeconds(3);
+
     private final long start;
     private final int slot;
     private final Manifest manifest;
@@ -42,6 +45,7 @@ final class UnitProcess {
     private JvmFacts jvm = JvmFacts.NONE;
     private @Nullable String failure;
     private Instant keptUntil = Instant.MIN;
+    private @Nullable Instant firstAnswer;
     private boolean wasReady;
     private boolean isStandby;
     private boolean isKilled;
@@ -221,6 +225,14 @@ final class UnitProcess {
 
     // ---- transitions
     // -------------------------------------------------------------------------------------------------
+
+    /** Whether a process that has passed its probe has to wait, because a growth may override the operator's size. */
+    boolean awaitsItsOptions(Instant now) {
+        if (firstAnswer == null) {
+            firstAnswer = now;
+        }
+        return hasProbe() && !sizes.isEmpty() && jvm.options().isEmpty() && now.isBefore(firstAnswer.plus(JVM_TIMEOUT));
+    }
 
     /** Returns whether the phase has changed. */
     boolean probed(boolean ready, Instant now) {

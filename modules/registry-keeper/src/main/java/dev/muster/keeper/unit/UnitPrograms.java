@@ -51,6 +51,11 @@ final class UnitPrograms {
         return launch(new LaunchCommand(argv, command.environment()), log, marker);
     }
 
+    /** Starts the stop command, with the value of {@link Launcher#MARK_VARIABLE}. */
+    Process startStopCommand(String marker) throws IOException {
+        return launch(new LaunchCommand(manifest.stop(), manifest.environment()), log, marker);
+    }
+
     /** Runs the reload command, if there is one, and returns its exit code. */
     int reloadUnchecked() {
         return manifest.reload().isEmpty() ? 0 : run(manifest.reload());
@@ -60,7 +65,7 @@ final class UnitPrograms {
      * Runs another command of the manifest and returns its exit code, or -1 if it did not run or was killed. The
      * timeout is one minute, or the unit's grace period if that is longer.
      */
-    int run(List<String> argv) {
+    private int run(List<String> argv) {
         return run(argv, log);
     }
 

@@ -23,7 +23,7 @@ final class UnitStateMachine {
     /** How {@code muster server} ends if its data is damaged, it was removed, or a standby site has taken over. */
     private static final Exit DATA_REFUSED = new Exit(Exit.Cause.EXIT, 77);
 
-    /** A quick program is ready before its JVM is observed. */
+    /** A program without a probe is ready before its JVM is observed. */
     private static final Duration FIRST_MOMENTS = Duration.ofSeconds(10);
 
     private final String boot;
@@ -184,8 +184,13 @@ final class UnitStateMachine {
 
     /** The process accepts requests or does not, after applying the failure threshold of its readiness probe. */
     void readinessProbed(UnitProcess process, boolean ready, Instant now) {
-        if (ready && process.phase() == Phase.STARTING && memory.grown().yieldTo(process)) {
-            repeatStart(process, now);
+        if (ready && process.phase() == Phase.STARTING) {
+            if (process.awaitsItsOptions(now)) {
+                return;
+            }
+            if (memory.grown().yieldTo(process)) {
+                repeatStart(process, now);
+            }
         }
         if (processes.probed(process, ready, now) && ready) {
             restarts.ready(process, now);
@@ -247,7 +252,10 @@ final class UnitStateMachine {
     void exited(UnitProcess process, Exit exit, Instant now) {
         boolean refusesData = process.isActive() && process.manifest().isRegistryNode() && exit.equals(DATA_REFUSED);
         boolean known = process.id().isPresent();
-        ended(process, (known ? "" : "the start: ") + exit, now)
+        String how = process.manifest().pidFile().isPresent() && exit.equals(Exit.UNKNOWN)
+                ? "ended with an unknown exit code"
+                : exit.toString();
+        ended(process, (known ? "" : "the start: ") + how, now)
                 .map(reason -> known ? reason + " (pid " + process.pid() + ")" : reason)
                 .ifPresent(reason -> {
                     if (refusesData) {

@@ -62,12 +62,11 @@ final class RoutesTest {
     }
 
     @Test
-    void nextKeeperWaitsAWhileForItsOwnInstances() throws IOException {
+    void routesWaitAWhileForTheKeepersOwnInstances() {
         view.setInstances(instance("a", 1001));
         routes.tick();
         hasOwnInstance = true;
         view.setInstances();
-        routes = createRoutes(Optional.of(view));
 
         routes.tick();
         assertThat(text()).contains("1001");
@@ -346,7 +345,7 @@ final class RoutesTest {
         }
 
         @Override
-        public boolean lacksOwnInstance(Manifest.Route route, ServiceSnapshot list) {
+        public boolean lacksOwnInstance(ServiceSnapshot list) {
             return hasOwnInstance && list.serving().isEmpty();
         }
 

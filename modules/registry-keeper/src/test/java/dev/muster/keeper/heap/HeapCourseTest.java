@@ -17,7 +17,9 @@ final class HeapCourseTest {
         assertThat(course.table(Instant.EPOCH, 0).lines())
                 .hasSizeBetween(360, 481)
                 .contains("1970-01-01T00:00:00Z,0,104857600,0,0");
-        assertThat(course.summary()).startsWith("heap of 100 MB: 81% ").endsWith("84% 10 s ago, 84% now");
+        assertThat(course.summary())
+                .startsWith("heap of 100 MB after collections: 81% ")
+                .endsWith("84% (10 s ago), 84% (now)");
         assertThat(course.recentFullCollections()).hasValue(3);
     }
 }

@@ -306,6 +306,16 @@ final class ReplacementTest {
         assertThat(host.memoryIncidents()).last().asString().contains("serves with -Xmx512m");
     }
 
+    @Test
+    void newSizeInTheManifestRenewsTheBudget() {
+        start(JAVA, OVERLAP, "memory: {restarts: 1}");
+        heal(HEAP);
+        host.load(JAVA.replace("64", "512"), OVERLAP, "memory: {restarts: 1}");
+        heal(HEAP);
+
+        assertThat(heap()).isEqualTo(512);
+    }
+
     private void start(String... manifest) {
         host = new SimulatedHost(seed, manifest);
         host.run(3);
