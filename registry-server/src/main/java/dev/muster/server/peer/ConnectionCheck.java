@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces the connections of a pool that deliver nothing. A timeout cannot tell them from those of an overloaded node,
  * and closing these would add to the load. So a connection is dead only if its probe stays unanswered well after a later
- * probe on a new connection was answered. Confined to its ticks, which run only while a request waits.
+ * probe on a new connection was answered, and no thread of the node is stuck in other work.
+ * Confined to its ticks, which run only while a request waits.
  */
 final class ConnectionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionCheck.class);
@@ -43,6 +44,7 @@ final class ConnectionCheck {
     /** The connections that are silent at the same time share one probe on a new connection. */
     private CompletableFuture<Outcome> newestTrial = CompletableFuture.completedFuture(Outcome.CLOSED);
 
+    private CompletableFuture<Outcome> newestConfirmation = CompletableFuture.completedFuture(Outcome.CLOSED);
     private int raisedPatience = MIN_PATIENCE;
     private long lastReplacement;
 
@@ -85,6 +87,13 @@ final class ConnectionCheck {
         return newestTrial;
     }
 
+    private CompletableFuture<Outcome> startConfirmation() {
+        if (newestConfirmation.isDone()) {
+            newestConfirmation = probes.throughAllThreads(address);
+        }
+        return newestConfirmation;
+    }
+
     /** The examination of one connection on which nothing has arrived for a tick. */
     private final class Silence {
         private final PooledChannel pooled;
@@ -93,6 +102,7 @@ final class ConnectionCheck {
                 platform.nanos() - lastReplacement < CALM.toNanos() ? raisedPatience : MIN_PATIENCE;
 
         private @Nullable CompletableFuture<Outcome> trial;
+        private @Nullable CompletableFuture<Outcome> confirmation;
         private int ticksOfTrial;
         private int ticksAfterTrial;
 
@@ -121,6 +131,14 @@ final class ConnectionCheck {
                 if (outcome == Outcome.UNREACHABLE) {
                     onUnreachable.run();
                 }
+            } else if (confirmation == null) {
+                confirmation = startConfirmation();
+                ticksAfterTrial = 1;
+            } else if (!confirmation.isDone()) {
+                ticksAfterTrial = 0;
+            } else if (confirmation.join() != Outcome.ANSWERED) {
+                trial = null;
+                confirmation = null;
             } else if (++ticksAfterTrial >= patience + ticksOfTrial) {
                 LOG.info(
                         "a connection to the node at {} delivers nothing, while a new one works; this node replaces it",

@@ -2,11 +2,15 @@
 package dev.muster.server.peer;
 
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -34,9 +38,17 @@ record PortProbes(NodeConnector connector) {
         return call(channel, CALL_TIMEOUT);
     }
 
-    CompletableFuture<Outcome> onNewConnection(String address) {
+    /** See {@link ThoroughProbes}. */
+    CompletableFuture<Outcome> throughAllThreads(String address) {
+        Metadata headers = new Metadata();
+        headers.put(ThoroughProbes.MARK, "1");
+        return onNewConnection(address, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    CompletableFuture<Outcome> onNewConnection(String address, ClientInterceptor... interceptors) {
         ManagedChannel channel = connector.connect(address);
-        return call(channel, CONNECT_TIMEOUT).whenComplete((outcome, failure) -> channel.shutdownNow());
+        return call(ClientInterceptors.intercept(channel, interceptors), CONNECT_TIMEOUT)
+                .whenComplete((outcome, failure) -> channel.shutdownNow());
     }
 
     private CompletableFuture<Outcome> call(Channel channel, Duration timeout) {

@@ -9,6 +9,7 @@ import dev.muster.server.metrics.NodeMetrics;
 import dev.muster.server.peer.LeaderLink;
 import dev.muster.server.peer.LeaderLocator;
 import dev.muster.server.peer.NodeConnector;
+import dev.muster.server.peer.ThoroughProbes;
 import dev.muster.server.replica.MajorityContact;
 import dev.muster.server.replica.PartitionStreamCloser;
 import dev.muster.server.rpc.access.AccessDryRun;
@@ -103,7 +104,7 @@ public final class RpcServices {
         this.contact = new MajorityContact(platform::nanos);
         this.streamCloser = new PartitionStreamCloser(contact, platform::nanos);
         metrics.memory().follow(budget);
-        methods.add(healthReporter.service());
+        methods.add(healthReporter.service(), new ThoroughProbes(platform));
         methods.add(new PeerService(node.peers(), null, unary), tls.nodesOnly(), callers);
     }
 

@@ -22,6 +22,7 @@ import dev.muster.server.tls.NodeTls;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.LeasesGrpc;
 import dev.muster.v1.RegistryGrpc;
+import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetAddress;
@@ -121,6 +122,11 @@ public final class TestNode implements AutoCloseable {
 
     ClusterGrpc.ClusterBlockingStub cluster() {
         return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(Hang.SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Adds a service that runs on the threads of the connections. */
+    public void add(BindableService service) {
+        server.services().addUnprotected(service);
     }
 
     @Override

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.peer;
+
+import dev.muster.server.task.Platform;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import java.time.Duration;
+
+/**
+ * Answers a marked health check only when each thread of the connections has had its turn. An idle thread would answer a new
+ * connection at once, and the connections of a busy thread would then look dead. Thread-safe.
+ */
+public record ThoroughProbes(Platform platform) implements ServerInterceptor {
+    /** Releases up to 0.5.0 ignore it. */
+    static final Metadata.Key<String> MARK = Metadata.Key.of("muster-all-threads", Metadata.ASCII_STRING_MARSHALLER);
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        if (!headers.containsKey(MARK)) {
+            return next.startCall(call, headers);
+        }
+        return next.startCall(
+                new SimpleForwardingServerCall<Q, R>(call) {
+                    @Override
+                    public void request(int messages) {
+                        platform.scheduleBehindConnections(Duration.ZERO, () -> call.request(messages));
+                    }
+                },
+                headers);
+    }
+}
