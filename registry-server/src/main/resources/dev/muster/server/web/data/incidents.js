@@ -13,7 +13,7 @@ export const INCIDENTS = new Map(
     gave_up: 'given up after too many restarts',
     memory_error_with_restart_before: 'ran out of memory, is replaced by a larger process',
     memory_error_with_restart_after: 'replaced by a larger process',
-    memory_error_without_restart: 'ran out of memory, keeps running',
+    memory_error_without_restart: 'ran out of memory, gets no larger size',
     routes_kept_back: 'proxy refused new routes',
     not_listed: 'runs, but is not registered',
     interrupted: 'keeper ended before it reported the result',
