@@ -7,6 +7,7 @@ import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
 import dev.muster.server.metrics.Probes.Check;
 import dev.muster.server.metrics.ServicesPage;
+import dev.muster.server.replica.Failures;
 import dev.muster.server.replica.ReplicaException;
 import dev.muster.server.rpc.LocalClients;
 import dev.muster.v1.Reason;
@@ -54,8 +55,9 @@ final class MonitoringRoutes {
     }
 
     static List<Router.Route> create(MetricsPage metrics, Probes probes) {
+        SharedScrapes scrapes = new SharedScrapes(metrics, RENDERER);
         Router.Route page =
-                Router.Route.of(HttpMethod.GET, "/metrics", (exchange, variables) -> respond(exchange, metrics));
+                Router.Route.of(HttpMethod.GET, "/metrics", (exchange, variables) -> respond(exchange, scrapes));
         return Stream.concat(Stream.of(page), probes(probes).stream()).toList();
     }
 
@@ -83,13 +85,15 @@ final class MonitoringRoutes {
         return List.of(probe("/livez", probes::live), probe("/readyz", probes::ready));
     }
 
-    private static void respond(Exchange exchange, MetricsPage metrics) {
+    private static void respond(Exchange exchange, SharedScrapes scrapes) {
         try {
-            RENDERER.execute(() -> {
-                try {
-                    exchange.respondAlways(render(exchange, metrics));
-                } catch (RuntimeException failure) {
-                    exchange.fail(failure);
+            CompletableFuture<MetricsPage.Page> next = scrapes.next(exchange.header(HttpHeaderNames.ACCEPT));
+            exchange.whenCancelled(() -> next.cancel(false));
+            var unused = next.whenComplete((page, failure) -> {
+                if (failure == null) {
+                    exchange.respondAlways(response(page));
+                } else {
+                    exchange.fail(Failures.unwrap(failure));
                 }
             });
         } catch (RejectedExecutionException busy) {
@@ -98,9 +102,7 @@ final class MonitoringRoutes {
         }
     }
 
-    private static Response render(Exchange exchange, MetricsPage metrics) {
-        MetricsPage.Page page =
-                metrics.render(exchange.header(HttpHeaderNames.ACCEPT).orElse(null));
+    private static Response response(MetricsPage.Page page) {
         return new Response(
                 HttpResponseStatus.OK, page.contentType(), UnsafeByteOperations.unsafeWrap(page.body()), Map.of());
     }

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.http;
+
+import dev.muster.server.metrics.MetricsPage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Renders one page of metrics for all requests that wait for it, so that a crowd of callers cannot delay a scrape beyond
+ * its timeout. No page is older than its request. Thread-safe.
+ */
+final class SharedScrapes {
+    private final MetricsPage metrics;
+    private final Executor renderer;
+
+    /** The pages that are not begun yet, by the header Accept. */
+    private final Map<Optional<String>, CompletableFuture<MetricsPage.Page>> waiting = new HashMap<>();
+
+    /** {@code renderer} runs its tasks on another thread. */
+    SharedScrapes(MetricsPage metrics, Executor renderer) {
+        this.metrics = metrics;
+        this.renderer = renderer;
+    }
+
+    /**
+     * Returns a future that the caller may cancel.
+     *
+     * @throws java.util.concurrent.RejectedExecutionException if the queue of the renderer is full
+     */
+    synchronized CompletableFuture<MetricsPage.Page> next(Optional<String> accept) {
+        return waiting.computeIfAbsent(accept, key -> CompletableFuture.supplyAsync(() -> render(key), renderer))
+                .copy();
+    }
+
+    private MetricsPage.Page render(Optional<String> accept) {
+        synchronized (this) {
+            var unused = waiting.remove(accept);
+        }
+        return metrics.render(accept.orElse(null));
+    }
+}

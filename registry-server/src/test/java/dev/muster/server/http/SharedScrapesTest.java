@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.muster.server.metrics.MetricsPage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class SharedScrapesTest {
+    private static final Optional<String> TEXT = Optional.of("text/plain");
+
+    private final Queue<Runnable> renderer = new ArrayDeque<>();
+    private final List<CompletableFuture<?>> duringRendering = new ArrayList<>();
+    private final SharedScrapes scrapes = new SharedScrapes(this::render, renderer::add);
+
+    @Test
+    void waitingRequestsShareAPageThatIsBegunAfterThem() {
+        scrapes.next(TEXT).cancel(false);
+        var same = scrapes.next(TEXT);
+        var otherFormat = scrapes.next(Optional.empty());
+
+        renderer.remove().run();
+
+        assertThat(same).isCompleted();
+        assertThat(otherFormat).isNotDone();
+        assertThat(duringRendering.get(0)).isNotDone();
+    }
+
+    private MetricsPage.Page render(String accept) {
+        duringRendering.add(scrapes.next(TEXT));
+        return new MetricsPage.Page(accept, new byte[0]);
+    }
+}
