@@ -3,6 +3,7 @@ package dev.muster.server.http;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.muster.server.fleet.Census;
+import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.metrics.MetricsPage;
 import dev.muster.server.metrics.Probes;
 import dev.muster.server.metrics.Probes.Check;
@@ -87,7 +88,8 @@ final class MonitoringRoutes {
 
     private static void respond(Exchange exchange, SharedScrapes scrapes) {
         try {
-            CompletableFuture<MetricsPage.Page> next = scrapes.next(exchange.header(HttpHeaderNames.ACCEPT));
+            CompletableFuture<MetricsPage.Page> next = scrapes.next(MetricsFormat.accepted(
+                    exchange.header(HttpHeaderNames.ACCEPT).orElse("")));
             exchange.whenCancelled(() -> next.cancel(false));
             var unused = next.whenComplete((page, failure) -> {
                 if (failure == null) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.http;
 
+import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.metrics.MetricsPage;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -16,8 +16,8 @@ final class SharedScrapes {
     private final MetricsPage metrics;
     private final Executor renderer;
 
-    /** The pages that are not begun yet, by the header Accept. */
-    private final Map<Optional<String>, CompletableFuture<MetricsPage.Page>> waiting = new HashMap<>();
+    /** The pages that are not begun yet. */
+    private final Map<MetricsFormat, CompletableFuture<MetricsPage.Page>> waiting = new HashMap<>();
 
     /** {@code renderer} runs its tasks on another thread. */
     SharedScrapes(MetricsPage metrics, Executor renderer) {
@@ -30,15 +30,15 @@ final class SharedScrapes {
      *
      * @throws java.util.concurrent.RejectedExecutionException if the queue of the renderer is full
      */
-    synchronized CompletableFuture<MetricsPage.Page> next(Optional<String> accept) {
-        return waiting.computeIfAbsent(accept, key -> CompletableFuture.supplyAsync(() -> render(key), renderer))
+    synchronized CompletableFuture<MetricsPage.Page> next(MetricsFormat format) {
+        return waiting.computeIfAbsent(format, key -> CompletableFuture.supplyAsync(() -> render(key), renderer))
                 .copy();
     }
 
-    private MetricsPage.Page render(Optional<String> accept) {
+    private MetricsPage.Page render(MetricsFormat format) {
         synchronized (this) {
-            var unused = waiting.remove(accept);
+            var unused = waiting.remove(format);
         }
-        return metrics.render(accept.orElse(null));
+        return metrics.render(format);
     }
 }

@@ -12,15 +12,9 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
-/** Renders a registry in the format of OpenMetrics for clients that accept it, else in that of Prometheus. Thread-safe. */
+/** Renders a registry of the Prometheus client. Thread-safe. */
 final class PrometheusPage implements MetricsPage {
-    /** A media range for OpenMetrics, unless its quality is 0, which means "not acceptable". */
-    private static final Pattern OPEN_METRICS =
-            Pattern.compile("application/openmetrics-text(?![^,]*;\\s*q=0(?:\\.0*)?\\s*(?:[,;]|$))");
-
     private final PrometheusRegistry registry;
     private final ExpositionFormats formats = ExpositionFormats.init();
     private boolean hasJvmMetrics;
@@ -30,12 +24,11 @@ final class PrometheusPage implements MetricsPage {
     }
 
     @Override
-    public Page render(@Nullable String accept) {
+    public Page render(MetricsFormat wanted) {
         registerJvmMetrics();
-        ExpositionFormatWriter format =
-                accept != null && OPEN_METRICS.matcher(accept).find()
-                        ? formats.getOpenMetricsTextFormatWriter()
-                        : formats.getPrometheusTextFormatWriter();
+        ExpositionFormatWriter format = wanted == MetricsFormat.OPEN_METRICS
+                ? formats.getOpenMetricsTextFormatWriter()
+                : formats.getPrometheusTextFormatWriter();
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         try {
             format.write(body, registry.scrape());

@@ -77,7 +77,7 @@ final class BridgedPort implements AutoCloseable {
                         node.server.localCalls(),
                         "1.0",
                         address -> CompletableFuture.failedFuture(new IOException("no route to " + address)),
-                        accept -> new Page("text/plain", new byte[0]),
+                        format -> new Page("text/plain", new byte[0]),
                         node.server.services().metrics()::census,
                         new NoProbes(),
                         new LocalClients(node.server, catchUp),

@@ -84,7 +84,7 @@ final class HttpApiTest {
                         node.server.localCalls(),
                         "1.0",
                         address -> CompletableFuture.failedFuture(new IOException("no route to " + address)),
-                        accept -> new Page("text/plain", "up 1\n".getBytes(StandardCharsets.UTF_8)),
+                        format -> new Page("text/plain", "up 1\n".getBytes(StandardCharsets.UTF_8)),
                         node.server.services().metrics()::census,
                         probes,
                         new LocalClients(node.server, catchUp),

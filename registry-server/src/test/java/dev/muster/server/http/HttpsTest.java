@@ -82,7 +82,7 @@ final class HttpsTest {
                         node.server.localCalls(),
                         "1.0",
                         address -> new CompletableFuture<>(),
-                        accept -> {
+                        format -> {
                             throw new UnsupportedOperationException();
                         },
                         node.server.services().metrics()::census,

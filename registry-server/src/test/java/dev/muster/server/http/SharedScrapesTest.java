@@ -3,17 +3,17 @@ package dev.muster.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.metrics.MetricsPage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class SharedScrapesTest {
-    private static final Optional<String> TEXT = Optional.of("text/plain");
+    private static final MetricsFormat TEXT = MetricsFormat.accepted("text/plain");
 
     private final Queue<Runnable> renderer = new ArrayDeque<>();
     private final List<CompletableFuture<?>> duringRendering = new ArrayList<>();
@@ -22,8 +22,8 @@ final class SharedScrapesTest {
     @Test
     void waitingRequestsShareAPageThatIsBegunAfterThem() {
         scrapes.next(TEXT).cancel(false);
-        var same = scrapes.next(TEXT);
-        var otherFormat = scrapes.next(Optional.empty());
+        var same = scrapes.next(MetricsFormat.accepted("*/*"));
+        var otherFormat = scrapes.next(MetricsFormat.OPEN_METRICS);
 
         renderer.remove().run();
 
@@ -32,8 +32,8 @@ final class SharedScrapesTest {
         assertThat(duringRendering.get(0)).isNotDone();
     }
 
-    private MetricsPage.Page render(String accept) {
+    private MetricsPage.Page render(MetricsFormat format) {
         duringRendering.add(scrapes.next(TEXT));
-        return new MetricsPage.Page(accept, new byte[0]);
+        return new MetricsPage.Page(format.name(), new byte[0]);
     }
 }

@@ -11,6 +11,7 @@ import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ExpireLeases;
 import dev.muster.internal.v1.Stamp;
 import dev.muster.server.check.CheckCensus;
+import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.Endpoint;
 import dev.muster.v1.GrantLeaseRequest;
@@ -167,7 +168,7 @@ final class CheckReportsTest {
 
     /** The series about checks that are not 0. */
     private Stream<String> metrics() {
-        return new String(node.metrics.page().render(null).body(), StandardCharsets.UTF_8)
+        return new String(node.metrics.page().render(MetricsFormat.accepted("")).body(), StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> line.startsWith("muster_check") && !line.endsWith(" 0.0"));
     }

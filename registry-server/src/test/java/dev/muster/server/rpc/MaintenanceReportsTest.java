@@ -8,6 +8,7 @@ import dev.muster.core.catalog.Registrations;
 import dev.muster.internal.v1.Command;
 import dev.muster.internal.v1.ExpireLeases;
 import dev.muster.internal.v1.Stamp;
+import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.EndMaintenanceRequest;
@@ -172,7 +173,7 @@ final class MaintenanceReportsTest {
 
     /** The series that are not 0. */
     private Stream<String> metrics() {
-        return new String(node.metrics.page().render(null).body(), StandardCharsets.UTF_8)
+        return new String(node.metrics.page().render(MetricsFormat.accepted("")).body(), StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> line.matches("muster_(checks|maintenance).*") && !line.endsWith(" 0.0"));
     }

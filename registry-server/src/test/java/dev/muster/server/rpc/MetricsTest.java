@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.system.SystemNames;
+import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.metrics.ServicesPage;
 import dev.muster.server.replica.Replicas;
 import dev.muster.v1.LookupRequest;
@@ -180,14 +181,24 @@ final class MetricsTest {
     @Test
     void formatDependsOnWhatTheClientAccepts() {
         String openMetrics = "application/openmetrics-text;version=1.0.0;q=0.5,text/plain;version=0.0.4;q=0.3";
-        assertThat(node.metrics.page().render(null).contentType()).startsWith("text/plain; version=0.0.4");
-        assertThat(node.metrics.page().render(openMetrics).contentType()).startsWith("application/openmetrics-text");
+        assertThat(node.metrics.page().render(MetricsFormat.accepted("")).contentType())
+                .startsWith("text/plain; version=0.0.4");
         assertThat(node.metrics
                         .page()
-                        .render("application/openmetrics-text;q=0, text/plain")
+                        .render(MetricsFormat.accepted(openMetrics))
+                        .contentType())
+                .startsWith("application/openmetrics-text");
+        assertThat(node.metrics
+                        .page()
+                        .render(MetricsFormat.accepted("application/openmetrics-text;q=0, text/plain"))
                         .contentType())
                 .startsWith("text/plain");
-        assertThat(new String(node.metrics.page().render(openMetrics).body(), StandardCharsets.UTF_8))
+        assertThat(new String(
+                        node.metrics
+                                .page()
+                                .render(MetricsFormat.accepted(openMetrics))
+                                .body(),
+                        StandardCharsets.UTF_8))
                 .endsWith("# EOF\n");
     }
 
@@ -266,7 +277,7 @@ final class MetricsTest {
     }
 
     private String page() {
-        return new String(node.metrics.page().render(null).body(), StandardCharsets.UTF_8);
+        return new String(node.metrics.page().render(MetricsFormat.accepted("")).body(), StandardCharsets.UTF_8);
     }
 
     private String servicesPage() {
