@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
 final class MixedLoadTest {
     private static final Logger LOG = LoggerFactory.getLogger(MixedLoadTest.class);
     private static final int SEEDS = Integer.getInteger("memory.seeds", 10);
+    private static final int MAX_FURTHER_WAVES = 8;
     private static final String KEYSPACE = "numbers";
     private static final Shape LARGE = Shape.LARGE_METADATA;
     private static final String LARGE_SERVICE = LARGE.key(0).getService();
@@ -106,29 +107,41 @@ final class MixedLoadTest {
     private void run(TestCluster cluster, long seed) {
         Random random = new Random(seed);
         TestNode target = cluster.nodes().get(Math.floorMod(seed, 3));
-        long refusalsBefore = Scrape.of(target).sum("muster_memory_refusals_total");
+        long refusalsBefore = refusals(target);
         List<Wave> waves = new ArrayList<>(List.of(Wave.values()));
         Collections.shuffle(waves, random);
         try (GreedyCallers callers = new GreedyCallers()) {
             for (Wave wave : waves) {
                 TestNode node = random.nextInt(4) > 0 ? target : cluster.nodes().get(random.nextInt(3));
                 send(wave, node, callers, random);
-                awaitRounds();
-                String step = "-Dmemory.seed=" + seed + ", after " + wave + " at " + node.name();
-                assertThat(cluster.nodes()).as(step).allMatch(TestNode::isUp);
-                assertThat(healthy).as(step).flatMap(HealthyClient::failures).isEmpty();
+                assertHealthy(cluster, seed, wave, node);
             }
-            Scrape metrics = Scrape.of(target);
-            long refusals = metrics.sum("muster_memory_refusals_total") - refusalsBefore;
+            // A seed may have sent its large waves to other nodes, or early callers may have timed out meanwhile.
+            for (int i = 0; i < MAX_FURTHER_WAVES && refusals(target) == refusalsBefore; i++) {
+                send(Wave.HTTP_WAITERS, target, callers, random);
+                assertHealthy(cluster, seed, Wave.HTTP_WAITERS, target);
+            }
+            long refusals = refusals(target) - refusalsBefore;
             LOG.info(
                     "seed {} passes at {}: {} refusals, {} trips so far",
                     seed,
                     target.name(),
                     refusals,
-                    metrics.trips());
+                    Scrape.of(target).trips());
             assertThat(refusals).as("the load has reached a bound").isPositive();
             assertThat(cluster.nodes()).noneMatch(node -> node.logText().contains("OutOfMemory"));
         }
+    }
+
+    private static long refusals(TestNode node) {
+        return Scrape.of(node).sum("muster_memory_refusals_total");
+    }
+
+    private void assertHealthy(TestCluster cluster, long seed, Wave wave, TestNode node) {
+        awaitRounds();
+        String step = "-Dmemory.seed=" + seed + ", after " + wave + " at " + node.name();
+        assertThat(cluster.nodes()).as(step).allMatch(TestNode::isUp);
+        assertThat(healthy).as(step).flatMap(HealthyClient::failures).isEmpty();
     }
 
     private void send(Wave wave, TestNode node, GreedyCallers callers, Random random) {
