@@ -52,6 +52,17 @@ public interface Registration extends AutoCloseable {
     /** Asynchronous form of {@link #update}. */
     CompletableFuture<Void> updateAsync(InstanceUpdate update);
 
+    /**
+     * Replaces all values of the instance in one step, also its endpoints and its version. The incarnation stays, and so do a drain and
+     * other overrides of operators. Returns at once: the state is {@link State#REGISTERING} until the registry has accepted the values,
+     * and the former ones stay listed meanwhile. Unanswered updates end with an unknown outcome. Has no effect in a final state.
+     *
+     * @throws IllegalArgumentException if the instance has another key, or the weight 0
+     */
+    default void replace(ServiceInstance instance) {
+        throw new UnsupportedOperationException("this implementation of Registration cannot replace an instance");
+    }
+
     /** Changes the status of the instance; see {@link #update}. */
     default void status(InstanceStatus status) {
         update(InstanceUpdate.none().status(status));

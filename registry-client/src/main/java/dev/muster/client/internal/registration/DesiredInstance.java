@@ -47,6 +47,16 @@ final class DesiredInstance {
         value = added.update().applyTo(value);
     }
 
+    /** Wants other values, without the earlier updates. */
+    void replace(ServiceInstance instance) {
+        accepted = instance;
+        value = instance;
+        end(new MusterException(
+                MusterException.Reason.UNKNOWN_OUTCOME,
+                MusterException.Fate.UNKNOWN,
+                "the values of " + instance.key() + " were replaced"));
+    }
+
     /** The registry has accepted a registration with this content. */
     void accepted(Content content) {
         accepted = content.instance();

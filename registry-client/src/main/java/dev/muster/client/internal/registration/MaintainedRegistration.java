@@ -71,7 +71,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final DesiredInstance desired;
     private boolean wasAccepted;
-    /** Whether the registry may still have the instance of a refused session, until the lease ends. */
+    /** Whether the registry may still have the instance of a refused session, or with replaced values. */
     private boolean isLeftBehind;
     /** Whether a removal was reported since the last attempt began. The report can overtake the answer. */
     private boolean isRemoved;
@@ -160,6 +160,23 @@ final class MaintainedRegistration implements Registration, SessionListener {
         CompletableFuture<Void> applied = new CompletableFuture<>();
         loop.execute(() -> addUpdate(new PendingUpdate(update, applied)));
         return applied;
+    }
+
+    @Override
+    public void replace(ServiceInstance instance) {
+        Change.Register change =
+                Change.register(instance.namespace().isEmpty() ? instance.namespace(options.namespace()) : instance);
+        if (!change.key().equals(key)) {
+            throw new IllegalArgumentException("instance: " + change.key() + " (expected: " + key + ")");
+        }
+        loop.execute(() -> {
+            if (!state.isFinal()) {
+                isLeftBehind |= isRegistered();
+                desired.replace(change.instance());
+                problem = null;
+                register();
+            }
+        });
     }
 
     @Override
