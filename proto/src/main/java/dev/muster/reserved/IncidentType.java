@@ -35,6 +35,14 @@ public enum IncidentType {
     ROUTES_KEPT_BACK,
     /** A unit is not registered, because another host has registered its id or the registry rejected it. */
     NOT_LISTED,
+    /** The process has failed its readiness probe for a long time, and the keeper does not restart it. */
+    PROCESS_UNREADY,
+    /** An operator replaces the process of a unit. One of the next two incidents follows. */
+    DEPLOYMENT_STARTED,
+    /** The new process serves, and the old one has ended. */
+    DEPLOYMENT_SUCCEEDED,
+    /** The unit keeps its former manifest. */
+    DEPLOYMENT_FAILED,
     /** The keeper ended between a BEFORE incident and its AFTER incident. */
     INTERRUPTED;
 
@@ -48,11 +56,12 @@ public enum IncidentType {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether an AFTER or INTERRUPTED incident has to follow. */
+    /** Whether an {@linkplain #isOutcome outcome} has to follow. */
     public boolean isBefore() {
         return this == START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_BEFORE
                 || this == START_TECHNICAL_PROCESSES_STOPPED_OUTSIDE_MUSTER_BEFORE
-                || this == MEMORY_ERROR_WITH_RESTART_BEFORE;
+                || this == MEMORY_ERROR_WITH_RESTART_BEFORE
+                || this == DEPLOYMENT_STARTED;
     }
 
     /** Whether this type completes a BEFORE incident. */
@@ -60,6 +69,8 @@ public enum IncidentType {
         return this == START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_AFTER
                 || this == START_TECHNICAL_PROCESSES_STOPPED_OUTSIDE_MUSTER_AFTER
                 || this == MEMORY_ERROR_WITH_RESTART_AFTER
+                || this == DEPLOYMENT_SUCCEEDED
+                || this == DEPLOYMENT_FAILED
                 || this == INTERRUPTED;
     }
 }

@@ -1,22 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper;
 
+import static dev.muster.keeper.control.Messages.flag;
+import static dev.muster.keeper.control.Messages.message;
+import static dev.muster.keeper.control.Messages.number;
+import static dev.muster.keeper.control.Messages.requiredText;
+import static dev.muster.keeper.control.Messages.waitFor;
+
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
+import dev.muster.keeper.manifest.EnvironmentFile;
+import dev.muster.keeper.manifest.Manifests;
+import dev.muster.keeper.rollout.HostUnits;
+import dev.muster.keeper.rollout.Operations;
+import dev.muster.keeper.unit.KeeperContext;
 import dev.muster.keeper.unit.Unit;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -26,33 +39,35 @@ import java.util.function.Supplier;
  */
 final class ControlCommands {
     private static final Gson JSON = new Gson();
-    private static final int TIMEOUT_SECONDS = 8;
+
     private static final int MAX_INCIDENTS = 1_000;
     private static final int DEFAULT_INCIDENTS = 20;
     private static final long MAX_PAUSE = Duration.ofDays(1).toMillis();
 
-    private final Map<String, Unit> units;
-    private final Map<String, String> invalid;
+    private final Path manifests;
+    private final HostUnits units;
+    private final Operations operations;
+    private final RolloutCommands rollouts;
     private final IncidentJournal journal;
     private final IncidentArchive archive;
     private final Executor loop;
-    private final Supplier<Instant> now;
+    private final InstantSource clock;
     private final Supplier<String> registry;
 
     ControlCommands(
-            Map<String, Unit> units,
-            Map<String, String> invalid,
-            IncidentJournal journal,
-            IncidentArchive archive,
-            Executor loop,
-            Supplier<Instant> now,
+            KeeperConfig config,
+            HostUnits units,
+            Operations operations,
+            KeeperContext context,
             Supplier<String> registry) {
+        this.manifests = config.manifests();
         this.units = units;
-        this.invalid = invalid;
-        this.journal = journal;
-        this.archive = archive;
-        this.loop = loop;
-        this.now = now;
+        this.operations = operations;
+        this.rollouts = new RolloutCommands(config, units, operations, context);
+        this.journal = context.journal();
+        this.archive = context.archive();
+        this.loop = context.loop();
+        this.clock = context.clock();
         this.registry = registry;
     }
 
@@ -60,28 +75,59 @@ final class ControlCommands {
         String command = requiredText(request, "do");
         return switch (command) {
             case "ps" -> onLoop(this::ps);
-            case "start" -> start(request, "is started", Unit::start);
-            case "stop" -> stop(request);
-            case "restart" -> start(request, "is restarted", Unit::restart);
-            case "pause" -> pause(request);
-            case "resume" -> updateUnit(request, "is healed again", unit -> unit.pause(Instant.EPOCH));
+            case "start" -> withUnit(request, () -> start(request, "is started", Unit::start));
+            case "stop" -> withUnit(request, () -> onLoop(() -> stop(request)));
+            case "restart" -> withUnit(request, () -> start(request, "is restarted", Unit::restart));
+            case "pause" -> withUnit(request, () -> pause(request));
+            case "resume" ->
+                withUnit(request, () -> updateUnit(request, "is healed again", unit -> unit.pause(Instant.EPOCH)));
             case "reset-memory" ->
-                updateUnit(request, "gets its configured memory sizes at its next start", Unit::resetMemory);
-            case "reload" -> reload(request);
-            case "log" -> log(request);
+                withUnit(
+                        request,
+                        () -> updateUnit(
+                                request, "gets its configured memory sizes at its next start", Unit::resetMemory));
+            case "reload" -> withUnit(request, () -> reload(request));
+            case "log" -> withUnit(request, () -> log(request));
             case "incidents" -> incidents(request);
             case "incident" -> incident(request);
+            case "apply" -> rollouts.apply(request);
+            case "replace" -> rollouts.replace(request);
+            case "progress" -> onLoop(() -> rollouts.progress(request));
+            case "cancel" -> onLoop(rollouts::cancel);
+            case "shutdown" -> onLoop(rollouts::shutDown);
             default ->
                 throw new IllegalArgumentException(
                         "do: " + command
-                                + " (expected: ps, start, stop, restart, pause, resume, reset-memory, reload, log, incidents, incident)");
+                                + " (expected: ps, start, stop, restart, pause, resume, reset-memory, reload, log, incidents, incident, apply, replace, progress, cancel, shutdown)");
         };
+    }
+
+    /** For the name of a manifest with copies, the answer lists them. The client goes through them in turn, with the flag {@code exact}. */
+    private JsonObject withUnit(JsonObject request, Supplier<JsonObject> command) {
+        String name = requiredText(request, "unit");
+        List<String> copies = copies(name);
+        if (flag(request, "exact") || copies.stream().allMatch(name::equals)) {
+            return command.get();
+        }
+        JsonObject answer = new JsonObject();
+        answer.addProperty(
+                "problem", "unit " + name + " has copies (expected: one of " + String.join(", ", copies) + ")");
+        answer.add("copies", JSON.toJsonTree(copies));
+        return answer;
+    }
+
+    private List<String> copies(String manifest) {
+        return onLoop(() -> units.named(manifest).stream().map(Unit::unit).toList());
     }
 
     private JsonObject ps() {
         JsonArray all = new JsonArray();
-        units.values().forEach(unit -> all.add(unit.status()));
-        invalid.forEach((unit, problem) -> {
+        for (Unit unit : units.all()) {
+            JsonObject status = unit.status();
+            status.addProperty("undefined", units.isUndefined(unit));
+            all.add(status);
+        }
+        units.invalid().forEach((unit, problem) -> {
             JsonObject status = new JsonObject();
             status.addProperty("unit", unit);
             status.addProperty("phase", "invalid");
@@ -91,6 +137,7 @@ final class ControlCommands {
         JsonObject answer = new JsonObject();
         answer.add("units", all);
         answer.addProperty("registry", registry.get());
+        answer.addProperty("shutDown", operations.isShutDown());
         return answer;
     }
 
@@ -107,12 +154,21 @@ final class ControlCommands {
      * until then. Clients can poll the state with {@code ps}.
      */
     private JsonObject start(JsonObject request, String outcome, Consumer<Unit> change) {
+        boolean hasChanged =
+                Manifests.hasChanged(manifests, onLoop(() -> unit(request).manifest()));
         return onLoop(() -> {
+            operations.checkMayStart();
             Unit unit = unit(request);
             change.accept(unit);
             JsonObject answer = message(unit.unit() + " " + outcome);
             answer.addProperty("start", unit.wantedStart());
             answer.addProperty("longestMillis", unit.maxRestartTime().toMillis());
+            if (hasChanged) {
+                answer.addProperty(
+                        "remark",
+                        unit.unit() + ": its file has changes that the keeper has not loaded; 'muster keeper replace "
+                                + unit.manifest().name() + "' deploys them");
+            }
             return answer;
         });
     }
@@ -122,8 +178,10 @@ final class ControlCommands {
      * {@code ps}.
      */
     private JsonObject stop(JsonObject request) {
-        JsonObject answer = updateUnit(request, "is stopped, and stays so", Unit::stop);
-        answer.addProperty("longestMillis", unit(request).maxStopTime().toMillis());
+        Unit unit = units.recover(requiredText(request, "unit")).orElseGet(() -> unit(request));
+        unit.stop();
+        JsonObject answer = message(unit.unit() + " is stopped, and stays so");
+        answer.addProperty("longestMillis", unit.maxStopTime().toMillis());
         return answer;
     }
 
@@ -135,7 +193,7 @@ final class ControlCommands {
         return updateUnit(
                 request,
                 "is left alone for " + millis + " ms",
-                unit -> unit.pause(now.get().plusMillis(millis)));
+                unit -> unit.pause(clock.instant().plusMillis(millis)));
     }
 
     private JsonObject reload(JsonObject request) {
@@ -144,10 +202,28 @@ final class ControlCommands {
         return message(waitFor(outcome));
     }
 
+    /** The client reads the file, and hides the values. A process that has ended under an earlier keeper has left none in memory. */
     private JsonObject log(JsonObject request) {
+        String name = requiredText(request, "unit");
         return onLoop(() -> {
+            Optional<Unit> unit = units.find(name);
+            Path file = unit.map(Unit::log)
+                    .or(() -> units.lastLog(name))
+                    .orElseGet(() -> unit(request).log());
+            Set<String> secrets = new HashSet<>(unit.map(Unit::secrets).orElse(List.of()));
             JsonObject answer = new JsonObject();
-            answer.addProperty("file", unit(request).log().toString());
+            try {
+                secrets.addAll(EnvironmentFile.read(unit.map(Unit::manifest)
+                                .orElseGet(() -> units.lastManifest(name))
+                                .launch()
+                                .environmentFiles())
+                        .values());
+            } catch (IOException e) {
+                answer.addProperty(
+                        "remark", "the log may show values of a file that cannot be read: " + e.getMessage());
+            }
+            answer.addProperty("file", file.toString());
+            answer.add("hidden", JSON.toJsonTree(secrets));
             return answer;
         });
     }
@@ -158,8 +234,9 @@ final class ControlCommands {
             throw new IllegalArgumentException("limit: " + limit + " (expected: 1 to " + MAX_INCIDENTS + ")");
         }
         String unit = request.has("unit") ? requiredText(request, "unit") : "";
+        List<String> copies = copies(unit);
         return incidentList(journal.newest(
-                (int) limit, each -> unit.isEmpty() || each.unit().equals(unit)));
+                (int) limit, each -> unit.isEmpty() || each.unit().equals(unit) || copies.contains(each.unit())));
     }
 
     private static JsonObject incidentList(List<Incident> incidents) {
@@ -186,55 +263,20 @@ final class ControlCommands {
 
     private Unit unit(JsonObject request) {
         String name = requiredText(request, "unit");
-        Unit unit = units.get(name);
+        Unit unit = units.find(name).orElse(null);
         if (unit == null) {
             throw new IllegalArgumentException("unit " + name
-                    + (invalid.containsKey(name)
+                    + (units.invalid().containsKey(name)
                             ? ": its manifest is invalid; see 'muster keeper ps'"
-                            : " (expected: one of " + String.join(", ", units.keySet()) + ")"));
+                            : " (expected: one of "
+                                    + String.join(
+                                            ", ",
+                                            units.all().stream().map(Unit::unit).toList()) + ")"));
         }
         return unit;
     }
 
-    private JsonObject onLoop(Supplier<JsonObject> task) {
+    private <T> T onLoop(Supplier<T> task) {
         return waitFor(CompletableFuture.supplyAsync(task, loop));
-    }
-
-    private static <T> T waitFor(CompletableFuture<T> future) {
-        try {
-            return future.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
-        } catch (CompletionException e) {
-            Throwable cause = e.getCause();
-            if (cause instanceof IllegalArgumentException refusal) {
-                throw refusal;
-            }
-            throw new IllegalArgumentException("the keeper did not answer in time: " + cause, e);
-        }
-    }
-
-    private static JsonObject message(String sentence) {
-        JsonObject answer = new JsonObject();
-        answer.addProperty("said", sentence);
-        return answer;
-    }
-
-    private static String requiredText(JsonObject request, String field) {
-        JsonElement value = request.get(field);
-        if (value == null || !value.isJsonPrimitive()) {
-            throw new IllegalArgumentException(field + ": missing (expected: a text)");
-        }
-        return value.getAsString();
-    }
-
-    private static long number(JsonObject request, String field, long defaultValue) {
-        JsonElement value = request.get(field);
-        if (value == null) {
-            return defaultValue;
-        }
-        try {
-            return value.getAsLong();
-        } catch (NumberFormatException | UnsupportedOperationException | IllegalStateException e) {
-            throw new IllegalArgumentException(field + ": " + value + " (expected: a number)", e);
-        }
     }
 }

@@ -6,24 +6,25 @@ import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.host.DaemonThreads;
 import dev.muster.keeper.control.ControlSocket;
+import dev.muster.keeper.disk.LogGuard;
 import dev.muster.keeper.incident.ArchiveBounds;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.incident.IncidentUploader;
-import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.probe.Prober;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.Signals;
 import dev.muster.keeper.registration.UnitRegistrations;
+import dev.muster.keeper.rollout.HostUnits;
+import dev.muster.keeper.rollout.Operations;
+import dev.muster.keeper.rollout.Shutdown;
 import dev.muster.keeper.unit.KeeperContext;
 import dev.muster.keeper.unit.PortAllocator;
 import dev.muster.keeper.unit.SteadyClock;
 import dev.muster.keeper.unit.UnfinishedIncidents;
 import dev.muster.keeper.unit.Unit;
-import dev.muster.keeper.unit.UnitFile;
-import dev.muster.keeper.unit.UnitInstances;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -32,12 +33,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +46,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +67,9 @@ final class Keeper implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("muster-keeper"));
     private final ExecutorService workers = Executors.newCachedThreadPool(DaemonThreads.named("muster-keeper-work"));
     private final Prober prober = new Prober();
-    private final Map<String, Unit> units = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final InstantSource clock = new SteadyClock();
+    private final HostUnits units;
+    private final Operations operations;
     private final FileChannel lock;
     private final LogRotation logs;
     private final IncidentJournal journal;
@@ -79,10 +80,11 @@ final class Keeper implements AutoCloseable {
 
     private Keeper(KeeperConfig config) throws IOException, KeeperException {
         lock = lock(config.data());
-        for (String name : List.of("units", "logs", "dumps", "routes")) {
+        for (String name : List.of("units", "logs", "log-links", "dumps", "routes")) {
             createPrivateFolder(config.data().resolve(name));
         }
-        logs = new LogRotation(config.data());
+        LogGuard guard = new LogGuard(config.data().resolve("log-links"), LogRotation.MAX_BYTES);
+        logs = new LogRotation(config.data(), guard);
         journal = IncidentJournal.open(config.data());
         Manifests manifests = Manifests.read(config.manifests(), config.host());
         UnfinishedIncidents.settle(journal, config.data().resolve("units"));
@@ -92,36 +94,23 @@ final class Keeper implements AutoCloseable {
         registrations = client == null
                 ? null
                 : new UnitRegistrations(client, KeeperRegistration.key(config.host()), new RegistrationListener());
-        if (registrations != null) {
-            registrations.setDesired(
-                    KeeperRegistration.NAME,
-                    Optional.of(new UnitRegistrations.DesiredRegistration(
-                            1, KeeperRegistration.of(config), "", KeeperRegistration.REMEDY)));
-        }
-        KeeperContext context = context(config);
+        KeeperContext context = context(config, guard);
         manifests.warnings().forEach(warning -> LOG.warn("{}", warning));
-        Map<String, String> invalid = new TreeMap<>(manifests.problems());
-        invalid.putAll(manifests.misnamed());
-        addUnitsWithoutManifest(
-                config.data().resolve("units"),
-                manifests.units().stream().map(Manifest::unit).collect(Collectors.toSet()),
-                invalid);
-        invalid.forEach((unit, problems) -> LOG.error("the keeper does not supervise {}:\n{}", unit, problems));
-        for (Manifest manifest : manifests.units()) {
-            // Reserve these ports, so that no other unit gets them.
-            UnitFile.portsOf(config.data().resolve("units"), manifest.unit()).forEach(context.ports()::reserve);
-        }
-        KeeperContext.RegistryAccess registryAccess = registryAccess(registrations, client);
-        CompletableFuture.runAsync(() -> resumeUnits(manifests.units(), context, registryAccess, invalid), loop)
+        KeeperContext.RegistryAccess access = registryAccess(registrations, client);
+        units = new HostUnits(context, access);
+        operations = new Operations(units, this::leaveRegistry);
+        CompletableFuture.runAsync(
+                        () -> {
+                            access.setDesired(
+                                    KeeperRegistration.NAME,
+                                    Optional.of(new UnitRegistrations.DesiredRegistration(
+                                            1, KeeperRegistration.of(config), "", KeeperRegistration.REMEDY)));
+                            units.resume(manifests);
+                        },
+                        loop)
                 .join();
         ControlCommands commands = new ControlCommands(
-                units,
-                invalid,
-                journal,
-                context.archive(),
-                loop,
-                context.clock()::instant,
-                registry == null ? () -> "" : registry::problem);
+                config, units, operations, context, registry == null ? () -> "" : registry::problem);
         control = new ControlSocket(config.data().resolve("control"), commands::execute);
         var unused = loop.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -136,11 +125,27 @@ final class Keeper implements AutoCloseable {
         return new Keeper(config);
     }
 
+    /** Drains and stops all units, and returns when they are down. */
+    void shutDownUnits() {
+        CompletableFuture.supplyAsync(operations::shutDown, loop)
+                .thenCompose(Shutdown::done)
+                .join();
+    }
+
+    /** A keeper that has deregistered is not reported as lost. */
+    private CompletableFuture<?> leaveRegistry() {
+        if (registrations == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        registrations.setDesired(KeeperRegistration.NAME, Optional.empty());
+        return registrations.flush().orTimeout(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
     @Override
     public void close() throws IOException {
         control.close();
         endLoop();
-        units.values().forEach(Unit::close);
+        units.close();
         workers.shutdown();
         prober.close();
         logs.close();
@@ -171,39 +176,24 @@ final class Keeper implements AutoCloseable {
     }
 
     private void tick() {
-        for (Unit unit : List.copyOf(units.values())) {
-            try {
-                unit.tick(unit.manifest().after().stream().allMatch(this::isReadyOrEnded));
-            } catch (RuntimeException e) {
-                LOG.error("cannot process unit {}; please report this", unit.unit(), e);
-            } catch (Error e) {
-                LOG.error("the keeper ends after a fatal error; the next keeper process adopts the running units", e);
-                Runtime.getRuntime().halt(ExitCode.ERROR.number());
-            }
+        try {
+            units.tick();
+            operations.tick(clock.instant());
+        } catch (RuntimeException e) {
+            LOG.error("cannot process the units; please report this", e);
+        } catch (Error e) {
+            LOG.error("the keeper ends after a fatal error; the next keeper process adopts the running units", e);
+            Runtime.getRuntime().halt(ExitCode.ERROR.number());
         }
-    }
-
-    private boolean isReadyOrEnded(String name) {
-        Unit unit = units.get(name);
-        return unit == null || unit.isReadyOrEnded();
-    }
-
-    /** Adds units that have a state file but no manifest, so that operators notice a deleted manifest. */
-    private static void addUnitsWithoutManifest(Path folder, Set<String> defined, Map<String, String> invalid)
-            throws IOException {
-        UnitFile.unitsIn(folder).stream()
-                .filter(name -> !defined.contains(name) && !invalid.containsKey(name))
-                .forEach(name -> invalid.put(
-                        name,
-                        "its manifest is missing, so its running process is not supervised (see "
-                                + folder.resolve(name) + UnitFile.ENDING
-                                + ", stop the process, then delete that file)"));
     }
 
     /** Passes the results of registrations to the units. */
     private final class RegistrationListener implements UnitRegistrations.Listener {
         @Override
         public void registered(String name, long start, String claim) {
+            if (name.endsWith(Unit.SECOND_INSTANCE)) {
+                loop.execute(() -> Objects.requireNonNull(registrations).setDesired(name, Optional.empty()));
+            }
             onUnit(name, unit -> unit.registered(start, claim));
         }
 
@@ -216,32 +206,16 @@ final class Keeper implements AutoCloseable {
         }
 
         private void onUnit(String name, Consumer<Unit> task) {
-            loop.execute(() ->
-                    Optional.ofNullable(units.get(UnitInstances.unitOf(name))).ifPresent(task));
+            loop.execute(() -> units.find(name).ifPresent(task));
         }
     }
 
-    private void resumeUnits(
-            List<Manifest> manifests,
-            KeeperContext context,
-            KeeperContext.RegistryAccess access,
-            Map<String, String> invalid) {
-        for (Manifest manifest : manifests) {
-            try {
-                units.put(manifest.unit(), Unit.resume(manifest, context, access));
-            } catch (IOException e) {
-                LOG.error("the keeper does not supervise {}: {}", manifest.unit(), e.getMessage());
-                invalid.put(manifest.unit(), String.valueOf(e.getMessage()));
-            }
-        }
-    }
-
-    private KeeperContext context(KeeperConfig config) throws IOException {
+    private KeeperContext context(KeeperConfig config, LogGuard guard) throws IOException {
         Processes processes = new Processes();
         IncidentUploader upload = uploader;
         return new KeeperContext(
                 config.data(),
-                new SteadyClock(),
+                clock,
                 new SplittableRandom(),
                 loop,
                 workers,
@@ -253,6 +227,8 @@ final class Keeper implements AutoCloseable {
                 journal,
                 IncidentArchive.open(config.archive(), ArchiveBounds.DEFAULT, new SteadyClock()),
                 incident -> Optional.ofNullable(upload).ifPresent(IncidentUploader::wake),
+                guard,
+                new TreeMap<>(),
                 config.namespace());
     }
 
@@ -280,10 +256,8 @@ final class Keeper implements AutoCloseable {
             }
 
             @Override
-            public CompletableFuture<Boolean> swap(String up, String draining) {
-                return registrations == null
-                        ? CompletableFuture.completedFuture(true)
-                        : registrations.swap(up, draining);
+            public OptionalLong confirmedRevision(String name) {
+                return registrations == null ? OptionalLong.of(0) : registrations.confirmedRevision(name);
             }
         };
     }

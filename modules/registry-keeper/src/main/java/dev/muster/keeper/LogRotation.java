@@ -2,6 +2,7 @@
 package dev.muster.keeper;
 
 import dev.muster.host.DaemonThreads;
+import dev.muster.keeper.disk.LogGuard;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,11 +40,13 @@ final class LogRotation implements AutoCloseable {
     private static final String ENDING = ".log";
 
     private final Path data;
+    private final LogGuard guard;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("muster-keeper-logs"));
 
     /** Checks the logs of all units and of a background keeper once a second. */
-    LogRotation(Path data) {
+    LogRotation(Path data, LogGuard guard) {
+        this.guard = guard;
         this.data = data;
         var unused = thread.scheduleWithFixedDelay(this::rotateAll, 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -54,6 +57,7 @@ final class LogRotation implements AutoCloseable {
     }
 
     private void rotateAll() {
+        guard.checkAll();
         try (Stream<Path> files = Files.list(data.resolve("logs"))) {
             Stream.concat(files, Stream.of(Daemon.log(data)))
                     .filter(file -> file.toString().endsWith(ENDING) && Files.exists(file))

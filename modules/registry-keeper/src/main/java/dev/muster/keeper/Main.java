@@ -30,6 +30,9 @@ public final class Main {
     private static final Pattern WRITE_OUT = Pattern.compile("(?:-w|--write-out)(?:=(.*))?");
     private static final Set<String> FORMATS = Set.of("table", "simple", "json");
 
+    private static final String SHUTDOWN_OPTION = "--shutdown-at-exit";
+    private static final Set<String> FLAGS = Set.of(Daemon.DAEMON_OPTION, Daemon.WATCHED_OPTION, SHUTDOWN_OPTION);
+
     private Main() {}
 
     /** Runs a keeper until the process receives a signal, or validates manifests. */
@@ -50,12 +53,13 @@ public final class Main {
     private static void run(List<String> arguments) throws InterruptedException {
         boolean daemon = arguments.contains(Daemon.DAEMON_OPTION);
         boolean watched = arguments.contains(Daemon.WATCHED_OPTION);
+        // The end of the first process of a container kills all others.
+        boolean shutsDown =
+                arguments.contains(SHUTDOWN_OPTION) || ProcessHandle.current().pid() == 1;
         KeeperConfig config;
         try {
             config = Options.read(
-                    arguments.stream()
-                            .filter(word -> !word.equals(Daemon.DAEMON_OPTION) && !word.equals(Daemon.WATCHED_OPTION))
-                            .toList(),
+                    arguments.stream().filter(word -> !FLAGS.contains(word)).toList(),
                     System.getenv(),
                     System.err::println);
         } catch (IllegalArgumentException e) {
@@ -72,7 +76,7 @@ public final class Main {
             Keeper keeper = Keeper.start(config);
             Path pidFile = config.data().resolve(Daemon.PID_FILE);
             Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(keeper, pidFile), "muster-stop"));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(keeper, pidFile, shutsDown), "muster-stop"));
             LOG.info("supervising the units in {}; the state is in {}", config.manifests(), config.data());
             waitForever(watched ? Optional.of(Daemon.ofCurrentProcess(config.data())) : Optional.empty());
         } catch (KeeperException e) {
@@ -96,7 +100,11 @@ public final class Main {
         } while (!never.await(1, TimeUnit.SECONDS));
     }
 
-    private static void stop(Keeper keeper, Path pidFile) {
+    private static void stop(Keeper keeper, Path pidFile, boolean shutsDown) {
+        if (shutsDown) {
+            LOG.info("draining and stopping all units");
+            keeper.shutDownUnits();
+        }
         try {
             Files.deleteIfExists(pidFile);
             keeper.close();

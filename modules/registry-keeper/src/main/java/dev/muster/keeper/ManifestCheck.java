@@ -7,6 +7,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.muster.config.FileProblem;
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.ManifestAdvice;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.manifest.RegistryRules;
 import java.io.IOException;
@@ -44,6 +45,10 @@ final class ManifestCheck {
             problems.putAll(manifests.problems());
             manifests.units().forEach(this::checkRegistration);
             manifests.warnings().forEach(err::println);
+            valid.stream()
+                    .flatMap(unit -> ManifestAdvice.about(unit).stream())
+                    .distinct()
+                    .forEach(err::println);
             manifests.misnamed().forEach((file, reason) -> err.println(file + ": " + reason));
         } catch (IOException e) {
             err.println(place + ": " + FileProblem.reason(e) + " (expected: a file or a folder that can be read)");
@@ -64,7 +69,7 @@ final class ManifestCheck {
 
     private void checkRegistration(Manifest unit) {
         RegistryRules.refusal(unit)
-                .ifPresentOrElse(refusal -> problems.put(unit.unit(), refusal + " [" + unit.unit() + ".yaml]"), () -> {
+                .ifPresentOrElse(refusal -> problems.put(unit.name(), refusal + " [" + unit.name() + ".yaml]"), () -> {
                     valid.add(unit);
                     RegistryRules.refusalAtFirstLevel(unit)
                             .ifPresent(refusal -> err.println(unit.unit()
@@ -97,9 +102,7 @@ final class ManifestCheck {
     }
 
     private void printReplacements() {
-        List<Manifest> replaceable = valid.stream()
-                .filter(unit -> unit.hasProcess() && unit.memory().restarts() > 0)
-                .toList();
+        List<Manifest> replaceable = valid.stream().filter(Manifest::hasProcess).toList();
         if (!replaceable.isEmpty()) {
             out.println();
         }

@@ -11,6 +11,7 @@ import dev.muster.keeper.manifest.Manifest.Probe;
 import dev.muster.keeper.manifest.Manifest.Route;
 import dev.muster.keeper.manifest.Manifest.Target;
 import dev.muster.keeper.manifest.Overlap;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -47,7 +48,7 @@ final class ManifestView {
         return Overlap.obstacle(manifest)
                         .map(obstacle -> "stops the process first, because " + obstacle)
                         .orElse("overlaps with the old process")
-                + (manifest.replacesEarly() ? "; it begins when the heap of a JVM is nearly full" : "");
+                + (manifest.replacesEarly() ? "; it also begins when the heap of a JVM is nearly full" : "");
     }
 
     private static String endpoints(Listing listing) {
@@ -67,11 +68,20 @@ final class ManifestView {
         json.add("argv", JSON.toJsonTree(manifest.argv()));
         json.add("environment", JSON.toJsonTree(new TreeMap<>(manifest.environment())));
         json.addProperty("folder", manifest.folder().toString());
+        json.add(
+                "environmentFiles",
+                JSON.toJsonTree(manifest.launch().environmentFiles().stream()
+                        .map(Path::toString)
+                        .toList()));
+        manifest.launch().user().ifPresent(user -> json.addProperty("user", user));
+        json.add("before", JSON.toJsonTree(manifest.launch().before()));
         json.add("after", JSON.toJsonTree(manifest.after()));
         manifest.listing().ifPresent(listing -> json.add("register", json(listing)));
         manifest.pidFile().ifPresent(file -> json.addProperty("pidFile", file.toString()));
         json.add("stop", JSON.toJsonTree(manifest.stop()));
         json.add("reload", JSON.toJsonTree(manifest.reload()));
+        manifest.signals().stop().ifPresent(signal -> json.addProperty("stopSignal", "SIG" + signal));
+        manifest.signals().reload().ifPresent(signal -> json.addProperty("reloadSignal", "SIG" + signal));
         json.add("check", JSON.toJsonTree(manifest.check()));
         manifest.ready().ifPresent(probe -> json.add("ready", json(probe)));
         manifest.alive().ifPresent(probe -> json.add("alive", json(probe)));

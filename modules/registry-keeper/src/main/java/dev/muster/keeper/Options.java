@@ -42,6 +42,7 @@ final class Options {
               --lease DURATION         how long units stay listed while no keeper runs, 1s to 1h (10s)
               --token-file FILE        the token of this keeper (MUSTER_TOKEN_FILE, or the token in MUSTER_TOKEN)
               --ports FIRST-LAST       given to endpoints with port: auto (22000-22999)
+              --shutdown-at-exit       SIGTERM drains and stops all units; the default for the first process of a container
               --daemon                 runs in the background and watches itself, where no init system does;
                                        its output is in keeper.log, its process id in keeper.pid of --data
             muster keeper validate [-w FORMAT] FILE|FOLDER

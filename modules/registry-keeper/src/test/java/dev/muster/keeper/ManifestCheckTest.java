@@ -54,7 +54,7 @@ final class ManifestCheckTest {
                         "orders-1 | orders | orders-1 | http=10.0.0.5:auto | http http://127.0.0.1:${port.http}/ready"
                                 + " every 200ms | - | 90s | 2s | 10s",
                         "",
-                        "a replacement of orders-1 overlaps with the old process; it begins when the heap of a JVM is"
+                        "a replacement of orders-1 overlaps with the old process; it also begins when the heap of a JVM is"
                                 + " nearly full");
         assertThat(text(err)).isEmpty();
     }

@@ -46,7 +46,7 @@ final class StopProcedureTest {
     @Tag("long")
     @Test
     void programBelowAScriptWithATrapGetsItsSignal() throws Exception {
-        assertOrderlyStop("trap 'echo trapped' TERM; %s 0.2", "grace: 6s");
+        assertOrderlyStop("trap 'echo trapped' TERM; %s 0.2 | cat", "grace: 6s");
     }
 
     @Test

@@ -166,6 +166,25 @@ final class TestHost {
         }
     }
 
+    /** Sends {@code apply} or {@code replace}, and returns the failure with the quoted log; empty after a success. */
+    String rollOut(String request) {
+        JsonObject plan = await().atMost(TIMEOUT).until(() -> command(request), answer -> !answer.has("busy"));
+        assertThat(plan.keySet()).as("%s", plan).contains("rollout");
+        JsonObject end = await().atMost(TIMEOUT)
+                .until(
+                        () -> command("{'do': 'progress', 'rollout': " + plan.get("rollout") + "}"),
+                        progress -> !progress.get("state").getAsString().equals("running"));
+        return end.get("state").getAsString().equals("done")
+                ? ""
+                : end.get("failure").getAsString() + " " + end.get("log");
+    }
+
+    List<String> names() {
+        return units().asList().stream()
+                .map(unit -> unit.getAsJsonObject().get("unit").getAsString())
+                .toList();
+    }
+
     JsonObject status(String unit) {
         for (JsonElement element : units()) {
             if (element.getAsJsonObject().get("unit").getAsString().equals(unit)) {

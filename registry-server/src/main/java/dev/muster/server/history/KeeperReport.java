@@ -68,11 +68,15 @@ public record KeeperReport(ExplanationReason reason, String text) {
             case GAVE_UP -> Effect.GAVE_UP;
             case START_MICROSERVICES_STOPPED_OUTSIDE_MUSTER_AFTER,
                     START_TECHNICAL_PROCESSES_STOPPED_OUTSIDE_MUSTER_AFTER,
+                    DEPLOYMENT_SUCCEEDED,
                     NOT_LISTED,
                     INTERRUPTED -> Effect.ENDS_REPORT;
             case PROCESS_PID_IS_NOT_ALIVE,
                     PROCESS_PID_IS_NOT_ALIVE_ADD_TO_RESTART_LIST,
                     PROCESS_HUNG,
+                    PROCESS_UNREADY,
+                    DEPLOYMENT_STARTED,
+                    DEPLOYMENT_FAILED,
                     MEMORY_ERROR_WITH_RESTART_BEFORE,
                     MEMORY_ERROR_WITH_RESTART_AFTER,
                     MEMORY_ERROR_WITHOUT_RESTART,

@@ -129,6 +129,11 @@ public final class Section {
         return values.get(key) instanceof MappingNode;
     }
 
+    /** Whether the value of a key is a single text. */
+    public boolean isText(String key) {
+        return values.get(key) instanceof ScalarNode;
+    }
+
     /** An optional nested section. */
     public Optional<Section> section(String key) {
         readKeys.add(key);

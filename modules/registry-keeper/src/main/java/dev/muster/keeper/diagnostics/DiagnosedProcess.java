@@ -2,6 +2,7 @@
 package dev.muster.keeper.diagnostics;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param newLog the log file of its replacement
  * @param texts further files by their names, such as the manifest
  * @param facts further facts for the description file: the kind of error, class and method, old and new size
+ * @param secrets the values that no text of the bundle shows
  */
 public record DiagnosedProcess(
         long pid,
@@ -23,7 +25,8 @@ public record DiagnosedProcess(
         Optional<Path> log,
         Optional<Path> newLog,
         Map<String, String> texts,
-        Map<String, String> facts) {
+        Map<String, String> facts,
+        List<String> secrets) {
     /** Replaces the id of an ended process, which another process may have now. */
     public static final long ENDED = 0;
 }

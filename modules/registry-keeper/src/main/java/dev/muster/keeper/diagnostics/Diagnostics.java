@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.diagnostics;
 
+import dev.muster.config.HiddenValues;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -79,10 +80,9 @@ public final class Diagnostics {
 
         /** Begins with the parts that need no answer. The others follow by value: the JVM may be killed meanwhile. */
         List<Part> run() {
-            add(files.write("process.txt", MAX_OUTPUT_BYTES, this::writeProcessState));
-            target.log().ifPresent(log -> add(files.write("log.txt", MAX_LOG_BYTES, out -> copyEnd(log, out))));
-            target.newLog()
-                    .ifPresent(log -> add(files.write("new-instance.log", MAX_LOG_BYTES, out -> copyStart(log, out))));
+            add(write("process.txt", MAX_OUTPUT_BYTES, this::writeProcessState));
+            target.log().ifPresent(log -> add(write("log.txt", MAX_LOG_BYTES, out -> copyEnd(log, out))));
+            target.newLog().ifPresent(log -> add(write("new-instance.log", MAX_LOG_BYTES, out -> copyStart(log, out))));
             target.texts().forEach(this::writeText);
             writeCommandOutput(HISTOGRAM, "GC.class_histogram", SLOW_TIMEOUT);
             writeCommandOutput("threads.txt", "Thread.print -l", SLOW_TIMEOUT);
@@ -96,6 +96,17 @@ public final class Diagnostics {
             return List.copyOf(parts);
         }
 
+        private Part write(String file, long maxBytes, BundleFolder.Source source) {
+            if (target.secrets().isEmpty()) {
+                return files.write(file, maxBytes, source);
+            }
+            return files.write(file, maxBytes, out -> {
+                try (OutputStream masked = new MaskedOutput(out, new HiddenValues(target.secrets())::hideIn)) {
+                    source.writeTo(masked);
+                }
+            });
+        }
+
         private void add(Part part) {
             parts.add(part);
             // A failure does not matter here: the description is written again after the next part.
@@ -103,11 +114,11 @@ public final class Diagnostics {
         }
 
         private void writeText(String file, String text) {
-            add(files.write(file, MAX_OUTPUT_BYTES, out -> out.write(text.getBytes(StandardCharsets.UTF_8))));
+            add(write(file, MAX_OUTPUT_BYTES, out -> out.write(text.getBytes(StandardCharsets.UTF_8))));
         }
 
         private void writeCommandOutput(String file, String command, Duration timeout) {
-            add(files.write(file, MAX_OUTPUT_BYTES, out -> runCommand(command, timeout, out)));
+            add(write(file, MAX_OUTPUT_BYTES, out -> runCommand(command, timeout, out)));
         }
 
         private void runCommand(String command, Duration timeout, OutputStream out) throws IOException {

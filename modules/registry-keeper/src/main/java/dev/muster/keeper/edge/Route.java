@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.edge;
 
+import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.config.TextFile;
@@ -32,6 +33,9 @@ final class Route {
     /** A registration that hangs must not freeze the routes to other hosts. */
     private static final Duration OWN_INSTANCES_TIMEOUT = Duration.ofSeconds(10);
 
+    /** A reload command returns before the proxy uses the new routes. */
+    private static final Duration RELOAD_TIME = Duration.ofMillis(300);
+
     private final Manifest.Route definition;
     private final RouteTemplate template;
     private final RouteFile file;
@@ -53,6 +57,13 @@ final class Route {
 
     /** Null while the list lacks no unit of this keeper. */
     private @Nullable Instant awaitsOwnUntil;
+
+    // The revisions of the lists that were last read, that the check has dealt with, and that the proxy has had time to
+    // load.
+    private long readRevision;
+    private long handledRevision;
+    private long activeRevision;
+    private Instant activeAt = Instant.MIN;
 
     Route(Manifest.Route definition, Path folder, Optional<ServiceView> view) throws IOException {
         this.definition = definition;
@@ -113,8 +124,9 @@ final class Route {
 
     /** The upstreams to check now; empty if the proxy's file contains them or the check has just rejected them. */
     Optional<List<Upstream>> pendingUpstreams(Instant now) {
-        Optional<List<Upstream>> registered = view.flatMap(ServiceView::current)
-                .map(ServiceSnapshot::serving)
+        Optional<ServiceSnapshot> list = view.flatMap(ServiceView::current);
+        list.ifPresent(snapshot -> readRevision = snapshot.position().revision());
+        Optional<List<Upstream>> registered = list.map(ServiceSnapshot::serving)
                 .map(serving -> RouteTemplate.upstreams(definition.endpoint(), serving));
         if (registered.isEmpty()) {
             return Optional.empty();
@@ -132,6 +144,41 @@ final class Route {
             return Optional.empty();
         }
         return retry || !lastRejected.equals(Optional.of(candidates)) ? Optional.of(candidates) : Optional.empty();
+    }
+
+    /** The list of the last {@link #pendingUpstreams} needs no further work. */
+    void handled(Instant now) {
+        if (!now.isBefore(activeAt)) {
+            activeRevision = handledRevision;
+            if (handledRevision != readRevision) {
+                handledRevision = readRevision;
+                activeAt = now.plus(RELOAD_TIME);
+            }
+        }
+    }
+
+    /** Whether the proxy's file may have instances of this service. */
+    boolean leadsTo(InstanceKey instance) {
+        return definition.service().equals(instance.service())
+                && view.map(live -> live.namespace().equals(instance.namespace()))
+                        .orElse(acceptedText.isPresent());
+    }
+
+    /** Whether a list of this revision or a later one was dealt with. */
+    boolean hasHandled(long revision) {
+        return view.isPresent() && activeRevision >= revision;
+    }
+
+    /** Whether the file exists, or cannot be expected. */
+    boolean isWritten() {
+        return view.isEmpty() || acceptedText.isPresent() || lastRejected.isPresent();
+    }
+
+    /** Why the file does not show this instance as the list does; empty if it does. */
+    Optional<String> problemWith(InstanceKey instance) {
+        boolean isAffected = !rejectionReason.isEmpty()
+                || leftOut.keySet().stream().anyMatch(upstream -> upstream.id().equals(instance.id()));
+        return isAffected ? Optional.of(problem()) : Optional.empty();
     }
 
     private void confirm(Instant now) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.edge;
 
+import dev.muster.client.InstanceKey;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
 import dev.muster.keeper.manifest.Manifest;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,9 @@ public final class Routes implements AutoCloseable {
     private boolean wasRunning = true;
 
     private boolean busy;
+
+    /** The exit code of the last reload of the running proxy. */
+    private volatile int reloadExitCode;
 
     /** The proxy that reads the files. */
     public interface Proxy {
@@ -116,18 +121,50 @@ public final class Routes implements AutoCloseable {
         boolean running = proxy.isRunning();
         if (wasRunning && !running) {
             all.forEach(Route::requireCheck);
+            reloadExitCode = 0;
         }
         wasRunning = running;
         Map<Route, List<Upstream>> changes = new LinkedHashMap<>();
         for (Route route : all) {
             if (!route.awaitsOwnInstances(proxy, clock.instant())) {
-                route.pendingUpstreams(clock.instant()).ifPresent(upstreams -> changes.put(route, upstreams));
+                route.pendingUpstreams(clock.instant())
+                        .ifPresentOrElse(
+                                upstreams -> changes.put(route, upstreams), () -> route.handled(clock.instant()));
             }
         }
         if (!changes.isEmpty()) {
             busy = true;
             workers.execute(() -> update(changes, running));
         }
+    }
+
+    /** Whether a check or a reload is running. */
+    public boolean isBusy() {
+        return busy;
+    }
+
+    /** Whether the proxy has the files that it may need for its start. */
+    public boolean areWritten() {
+        return !busy && all.stream().allMatch(Route::isWritten);
+    }
+
+    /** Whether the running proxy has yet to learn of a change of this instance. */
+    public boolean lagBehind(InstanceKey instance, long revision) {
+        return activeTo(instance).anyMatch(route -> !route.hasHandled(revision));
+    }
+
+    /** Why the running proxy does not follow the list for this instance; empty if it does. */
+    public Optional<String> problemWith(InstanceKey instance) {
+        int exitCode = reloadExitCode;
+        return activeTo(instance)
+                .flatMap(route -> exitCode == 0
+                        ? route.problemWith(instance).stream()
+                        : Stream.of("the reload ended with " + exitCode))
+                .findFirst();
+    }
+
+    private Stream<Route> activeTo(InstanceKey instance) {
+        return all.stream().filter(route -> proxy.isRunning() && route.leadsTo(instance));
     }
 
     /** The state of each route. */
@@ -162,6 +199,7 @@ public final class Routes implements AutoCloseable {
             }
             if (accept(results) && running) {
                 int exitCode = proxy.reload();
+                reloadExitCode = exitCode;
                 if (exitCode != 0) {
                     LOG.warn("the check accepted the routes, but the reload command ended with {}", exitCode);
                 }
@@ -225,6 +263,7 @@ public final class Routes implements AutoCloseable {
                     ? route.checkAccepted(result.upstreams(), result.rejected(), now)
                     : route.checkRejected(result.upstreams(), result.reason(), now);
             newProblem.ifPresent(proxy::routesRejected);
+            route.handled(now);
         });
     }
 }

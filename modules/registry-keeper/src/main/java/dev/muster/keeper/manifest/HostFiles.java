@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.manifest;
 
+import dev.muster.keeper.process.Account;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
-/** The questions about the files and folders that a manifest names. */
+/** The questions about the files, folders and users that a manifest names. */
 interface HostFiles {
     /** Asks the file system. */
     HostFiles REAL = new HostFiles() {
@@ -22,6 +25,26 @@ interface HostFiles {
         @Override
         public Optional<String> distrust(Path file) {
             return FilePermissionCheck.problem(file);
+        }
+
+        @Override
+        public Optional<String> variablesProblem(Path file) {
+            try {
+                var unused = EnvironmentFile.read(List.of(file));
+                return Optional.empty();
+            } catch (IOException e) {
+                return Optional.of(String.valueOf(e.getMessage()));
+            }
+        }
+
+        @Override
+        public boolean isUser(String name) {
+            try {
+                var unused = Account.named(name);
+                return true;
+            } catch (IOException unknown) {
+                return false;
+            }
         }
     };
 
@@ -41,6 +64,16 @@ interface HostFiles {
         public Optional<String> distrust(Path file) {
             return Optional.empty();
         }
+
+        @Override
+        public Optional<String> variablesProblem(Path file) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean isUser(String name) {
+            return true;
+        }
     };
 
     boolean isProgram(Path file);
@@ -49,4 +82,9 @@ interface HostFiles {
 
     /** The reason why a file is not trusted; empty if it is. */
     Optional<String> distrust(Path file);
+
+    /** What is wrong with a file of variables; empty if nothing. */
+    Optional<String> variablesProblem(Path file);
+
+    boolean isUser(String name);
 }

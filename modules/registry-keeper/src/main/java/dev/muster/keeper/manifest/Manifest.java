@@ -12,22 +12,25 @@ import java.util.OptionalInt;
  * The definition of one unit: how the keeper starts, probes, stops and registers it. Immutable. Contains default values
  * for everything that the file does not set.
  *
- * @param unit the name of the unit, which is the file name without {@code .yaml}
+ * @param unit the name of the unit, which is the file name without {@code .yaml}, and with {@code -N} for a copy
  * @param kind service or technical
  * @param argv the program and its arguments, executed without a shell. {@code ${port.NAME}} is replaced by a port
  * @param environment variables in addition to the few that every unit gets
  * @param folder the working directory
+ * @param launch the further keys that describe a process
  * @param after units that must be ready before the first start of this one
  * @param listing the registration, if the unit is registered
  * @param pidFile the pid file of a program that runs as a daemon
  * @param stop the command that stops the unit; if empty, SIGTERM is used
  * @param reload the command that reloads the unit's configuration, if there is one
+ * @param signals the signals that take the place of these commands
  * @param check the command that validates the configuration before {@code reload}, if there is one
  * @param ready the readiness probe
  * @param alive the liveness probe
  * @param start the maximum time until the unit is ready
  * @param drain the time between DRAINING and the stop of the unit
  * @param grace the maximum time between the stop and SIGKILL
+ * @param overlap false if two processes must never run at once
  * @param restart the restart policy
  * @param memory the limits for growing the unit's memory
  * @param routes the route files that the keeper writes for the unit
@@ -39,24 +42,70 @@ public record Manifest(
         List<String> argv,
         Map<String, String> environment,
         Path folder,
+        Launch launch,
         List<String> after,
         Optional<Listing> listing,
         Optional<Path> pidFile,
         List<String> stop,
         List<String> reload,
+        SignalNames signals,
         List<String> check,
         Optional<Probe> ready,
         Optional<Probe> alive,
         Duration start,
         Duration drain,
         Duration grace,
+        boolean overlap,
         Restart restart,
         Memory memory,
         List<Route> routes,
         Source source) {
 
-    /** The text of a manifest, and the keeper's host name. The file of a unit stores both with each process. */
-    public record Source(String host, String text) {}
+    /**
+     * What a manifest was read from. The file of a unit stores it with each process.
+     *
+     * @param host the keeper's host name
+     * @param copy the number of the copy, from 1; 0 if the manifest has no key {@code copies}
+     */
+    public record Source(String host, String text, int copy) {}
+
+    /**
+     * How the programs of a unit are started.
+     *
+     * @param user the user that runs them; empty for that of the keeper
+     * @param environmentFiles the files with further variables; a later one overrides an earlier one
+     * @param before the command that has to succeed before the first start of this manifest, if there is one
+     */
+    public record Launch(Optional<String> user, List<Path> environmentFiles, List<String> before) {}
+
+    /** The signals for {@code stop} and {@code reload}, without the prefix SIG. */
+    public record SignalNames(Optional<String> stop, Optional<String> reload) {}
+
+    /** The name of the file without {@code .yaml}, which all copies share. */
+    public String name() {
+        return source.copy() == 0 ? unit : unit.substring(0, unit.lastIndexOf('-'));
+    }
+
+    /** Whether this unit is one of those that {@code other} waits for. Copies run {@code before} in turn. */
+    public boolean precedes(Manifest other) {
+        return other.after.contains(name())
+                || (!other.launch.before().isEmpty()
+                        && source.copy() > 0
+                        && source.copy() < other.source.copy()
+                        && name().equals(other.name()));
+    }
+
+    public boolean canReload() {
+        return !reload.isEmpty() || signals.reload().isPresent();
+    }
+
+    /** The ports that are not automatic. */
+    public List<Integer> fixedPorts() {
+        return listing.stream()
+                .flatMap(each -> each.endpoints().stream())
+                .flatMap(address -> address.port().stream().boxed())
+                .toList();
+    }
 
     /** Whether the keeper starts the program. Otherwise {@code argv} is empty, and {@code listing} and {@code ready} are present. */
     public boolean hasProcess() {

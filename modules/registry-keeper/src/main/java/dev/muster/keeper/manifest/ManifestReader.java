@@ -4,17 +4,13 @@ package dev.muster.keeper.manifest;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.Values;
 import dev.muster.config.Yaml;
-import dev.muster.config.check.FailureThreshold;
 import dev.muster.config.document.Problems;
 import dev.muster.config.document.Section;
 import dev.muster.keeper.manifest.Manifest.Address;
 import dev.muster.keeper.manifest.Manifest.Listing;
 import dev.muster.keeper.manifest.Manifest.Memory;
-import dev.muster.keeper.manifest.Manifest.Probe;
 import dev.muster.keeper.manifest.Manifest.Restart;
 import dev.muster.keeper.manifest.Manifest.Route;
-import dev.muster.keeper.manifest.Manifest.Target;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,22 +21,24 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 
 /**
  * Parses the text of a manifest. Not thread-safe.
  */
 final class ManifestReader {
-    private static final Duration MIN_DURATION = Duration.ofMillis(50);
+    private static final int MAX_COPIES = 100;
     private static final int MAX_ENDPOINTS = 16;
     private static final int MAX_WEIGHT = 65_535;
     private static final int DEFAULT_WEIGHT = 100;
-    private static final Pattern GRPC_SERVICE = Pattern.compile("[A-Za-z0-9_.-]{0,100}");
 
     private static final List<String> PROCESS_KEYS = List.of(
             "environment",
+            "environment-file",
+            "user",
+            "before",
+            "copies",
+            "overlap",
             "folder",
             "pid-file",
             "stop",
@@ -52,35 +50,83 @@ final class ManifestReader {
             "memory",
             "routes");
 
-    private final String unit;
+    private final String name;
+    private final Manifest.Source source;
     private final HostFiles files;
     private final Set<String> ports = new HashSet<>();
+    private final CommandReader commands;
 
-    private ManifestReader(String unit, HostFiles files) {
-        this.unit = unit;
+    private ManifestReader(String name, Manifest.Source source, HostFiles files) {
+        this.name = name;
+        this.source = source;
         this.files = files;
+        this.commands = new CommandReader(files, ports);
     }
 
     /**
-     * Parses a manifest.
+     * Parses a file, and returns the manifest of each copy.
      *
      * @param host the keeper's host name, which replaces <code>${host}</code>
      * @throws ManifestException if there are problems; contains all of them
      */
-    static Manifest read(String unit, String host, String text, HostFiles files, Problems problems)
+    static List<Manifest> read(String name, String host, String text, HostFiles files, Problems problems)
             throws ManifestException {
-        if (!NameRules.isName(unit)) {
-            problems.add("the name of the unit: " + unit + " (expected: " + NameRules.NAME_EXPECTED + ")");
+        if (!NameRules.isName(name)) {
+            problems.add("the name of the unit: " + name + " (expected: " + NameRules.NAME_EXPECTED + ")");
         }
         Optional<MappingNode> root = root(text, problems);
         ManifestException.throwIfAny(problems);
-        Section top = new Section(root.orElseThrow(), value -> value.replace("${host}", host), problems);
-        Manifest manifest = new ManifestReader(unit, files).manifest(top, new Manifest.Source(host, text));
+        // The first copy reports the problems of this key.
+        int copies = copies(new Section(root.orElseThrow(), value -> value, new Problems(name)));
+        List<Manifest> all = new ArrayList<>();
+        for (int copy = Math.min(1, copies); copy <= copies; copy++) {
+            all.add(new ManifestReader(name, new Manifest.Source(host, text, copy), files)
+                    .parse(root.orElseThrow(), problems));
+        }
+        if (copies > 1) {
+            Conflicts.between(all.get(0), all.get(1))
+                    .ifPresent(shared -> problems.add(
+                            "copies: they share " + shared + " (expected: port: auto, or ${copy} in that value)"));
+        }
+        ManifestException.throwIfAny(problems);
+        return all;
+    }
+
+    /** Parses the stored manifest of a unit; empty if it has keys of a later release. */
+    static Optional<Manifest> readStored(String unit, Manifest.Source source) {
+        String name = source.copy() == 0 ? unit : unit.substring(0, unit.lastIndexOf('-'));
+        Problems problems = new Problems(name);
+        try {
+            Optional<MappingNode> root = root(source.text(), problems);
+            ManifestException.throwIfAny(problems);
+            return Optional.of(new ManifestReader(name, source, HostFiles.ASSUMED).parse(root.orElseThrow(), problems));
+        } catch (ManifestException ofALaterRelease) {
+            return Optional.empty();
+        }
+    }
+
+    private Manifest parse(MappingNode root, Problems problems) throws ManifestException {
+        Section top = new Section(root, this::fillVariables, problems);
+        var unused = copies(top);
+        Manifest manifest = manifest(top);
         if (problems.count() == 0 && top.has("argv") && !manifest.hasProcess()) {
             top.addProblem("argv", "empty (expected: [/path/to/program, argument])");
         }
         ManifestException.throwIfAny(problems);
         return manifest;
+    }
+
+    private static int copies(Section top) {
+        return top.has("copies") ? top.get("copies", 1, Values.number(1, MAX_COPIES)) : 0;
+    }
+
+    private String fillVariables(String value) {
+        String filled = value.replace("${host}", source.host());
+        return source.copy() == 0 ? filled : filled.replace("${copy}", Integer.toString(source.copy()));
+    }
+
+    private String numbered(String text) {
+        return source.copy() == 0 ? text : text + "-" + source.copy();
     }
 
     private static Optional<MappingNode> root(String text, Problems problems) {
@@ -97,39 +143,43 @@ final class ManifestReader {
         }
     }
 
-    private Manifest manifest(Section top, Manifest.Source source) {
+    private Manifest manifest(Section top) {
         Kind kind = top.get("kind", Kind.SERVICE, Values.oneOf(Kind.class));
         Optional<Listing> listing = listing(top);
         if (!top.has("argv")) {
             checkUnitWithoutProcess(top, listing);
         }
-        Optional<Path> pidFile = top.find("pid-file", ManifestReader::absolute);
+        Optional<Path> pidFile = top.find("pid-file", NameRules::absolute);
+        ProbeReader probes = new ProbeReader(commands);
         Manifest manifest = new Manifest(
-                unit,
+                numbered(name),
                 kind,
-                argv(top, "argv"),
-                environment(top),
+                commands.argv(top, "argv"),
+                commands.environment(top),
                 folder(top),
+                commands.launch(top),
                 after(top),
                 listing,
                 pidFile,
-                argv(top, "stop"),
-                argv(top, "reload"),
-                argv(top, "check"),
-                probe(top, "ready"),
-                probe(top, "alive"),
-                top.get("start", Duration.ofSeconds(90), Values.duration(MIN_DURATION, NameRules.DAY)),
+                commands.control(top, "stop"),
+                commands.control(top, "reload"),
+                new Manifest.SignalNames(CommandReader.signal(top, "stop"), CommandReader.signal(top, "reload")),
+                commands.argv(top, "check"),
+                probes.probe(top, "ready"),
+                probes.probe(top, "alive"),
+                top.get("start", Duration.ofSeconds(90), Values.duration(NameRules.MIN_DURATION, NameRules.DAY)),
                 top.get(
                         "drain",
                         listing.isPresent() ? Duration.ofSeconds(2) : Duration.ZERO,
                         Values.duration(Duration.ZERO, NameRules.DAY)),
-                top.get("grace", Duration.ofSeconds(10), Values.duration(MIN_DURATION, NameRules.DAY)),
+                top.get("grace", Duration.ofSeconds(10), Values.duration(NameRules.MIN_DURATION, NameRules.DAY)),
+                top.get("overlap", true, Values::bool),
                 restart(top),
                 memory(top),
                 routes(top),
                 source);
         top.reportUnknownKeys();
-        if ((manifest.check().isEmpty() || manifest.reload().isEmpty())
+        if ((manifest.check().isEmpty() || !manifest.canReload())
                 && manifest.routes().stream().anyMatch(route -> route.template().isEmpty())) {
             top.addProblem(
                     "routes",
@@ -156,39 +206,8 @@ final class ManifestReader {
         }
     }
 
-    private List<String> argv(Section section, String key) {
-        List<String> argv = section.list(key);
-        if (argv.isEmpty()) {
-            return argv;
-        }
-        if (!isProgram(argv.get(0))) {
-            section.addProblem(key, argv.get(0) + " (expected: the absolute path of a program that can be executed)");
-        }
-        argv.forEach(argument -> checkVariables(section, key, argument));
-        return argv;
-    }
-
-    private boolean isProgram(String text) {
-        try {
-            return files.isProgram(absolute(text));
-        } catch (IllegalArgumentException noAbsolutePath) {
-            return false;
-        }
-    }
-
-    private Map<String, String> environment(Section top) {
-        Map<String, String> environment = top.map("environment");
-        environment.forEach((name, value) -> {
-            if (name.isEmpty() || name.contains("=")) {
-                top.addProblem("environment", "name " + name + " (expected: a name without '=')");
-            }
-            checkVariables(top, "environment", value);
-        });
-        return Map.copyOf(environment);
-    }
-
     private Path folder(Section top) {
-        Path folder = top.get("folder", Path.of("/"), ManifestReader::absolute);
+        Path folder = top.get("folder", Path.of("/"), NameRules::absolute);
         if (!files.isFolder(folder)) {
             top.addProblem("folder", folder + " (expected: a folder that exists)");
         }
@@ -198,7 +217,7 @@ final class ManifestReader {
     private List<String> after(Section top) {
         List<String> after = top.list("after");
         for (String other : after) {
-            if (!NameRules.isName(other) || other.equals(unit)) {
+            if (!NameRules.isName(other) || other.equals(name)) {
                 top.addProblem("after", other + " (expected: the name of another unit)");
             }
         }
@@ -212,7 +231,7 @@ final class ManifestReader {
             Listing listing = new Listing(
                     section.get("namespace", "", NameRules::name),
                     section.required("service", NameRules::service),
-                    section.get("id", unit, NameRules::nonEmpty),
+                    numbered(section.get("id", name, NameRules::nonEmpty)),
                     section.get("zone", "", Function.identity()),
                     section.get("version", "", Function.identity()),
                     section.get("weight", DEFAULT_WEIGHT, Values.number(1, MAX_WEIGHT)),
@@ -276,12 +295,12 @@ final class ManifestReader {
         if (!NameRules.isName(name)) {
             block.addProblem("service", "the route's name, " + name + " (expected: " + NameRules.NAME_EXPECTED + ")");
         }
-        Optional<Path> file = block.find("file", ManifestReader::absolute);
+        Optional<Path> file = block.find("file", NameRules::absolute);
         if (file.map(Path::getParent).filter(files::isFolder).isEmpty()) {
             block.addProblem(
                     "file", "missing, or in no folder (expected: the absolute path of a file that the proxy reads)");
         }
-        Optional<Path> template = block.find("template", ManifestReader::absolute);
+        Optional<Path> template = block.find("template", NameRules::absolute);
         template.flatMap(files::distrust).ifPresent(problem -> block.addProblem("template", problem));
         Route route = new Route(
                 name,
@@ -294,82 +313,6 @@ final class ManifestReader {
         return route;
     }
 
-    // ---- probes ---------------------------------------------------------------------------------------------------
-
-    private Optional<Probe> probe(Section top, String key) {
-        return top.section(key).flatMap(section -> {
-            List<Target> targets = Stream.of(tcp(section), http(section), grpc(section), exec(section))
-                    .flatMap(Optional::stream)
-                    .toList();
-            FailureThreshold threshold = section.get("failures", FailureThreshold.DEFAULT, FailureThreshold::parse);
-            Duration every = section.get("every", Duration.ofMillis(500), Values.duration(MIN_DURATION, NameRules.DAY));
-            Duration timeout =
-                    section.get("timeout", Duration.ofSeconds(1), Values.duration(MIN_DURATION, NameRules.DAY));
-            section.reportUnknownKeys();
-            if (targets.size() != 1) {
-                top.addProblem(key, targets.size() + " targets (expected: one of tcp, http, grpc, exec)");
-                return Optional.empty();
-            }
-            return Optional.of(new Probe(targets.get(0), every, timeout, threshold.failures(), threshold.window()));
-        });
-    }
-
-    private Optional<Target> tcp(Section section) {
-        return section.find("tcp", Function.identity()).map(address -> {
-            String[] hostAndPort = hostAndPort(section, "tcp", address);
-            return new Target.Tcp(hostAndPort[0], hostAndPort[1]);
-        });
-    }
-
-    private Optional<Target> grpc(Section section) {
-        return section.find("grpc", Function.identity()).map(text -> {
-            String[] parts = text.split("/", 2);
-            String[] hostAndPort = hostAndPort(section, "grpc", parts[0]);
-            String service = parts.length == 1 ? "" : parts[1];
-            if (!GRPC_SERVICE.matcher(service).matches()) {
-                section.addProblem("grpc", text + " (expected: host:port, or host:port/package.Service)");
-            }
-            return new Target.Grpc(hostAndPort[0], hostAndPort[1], service);
-        });
-    }
-
-    private String[] hostAndPort(Section section, String key, String address) {
-        checkVariables(section, key, address);
-        // Not the shared parser of addresses, because this one can still contain ${port.NAME}.
-        int colon = address.lastIndexOf(':');
-        String port = address.substring(colon + 1);
-        if (colon <= 0 || !(port.startsWith("${") || port.matches("[0-9]{1,5}"))) {
-            section.addProblem(key, address + " (expected: host:port, for instance 127.0.0.1:${port.http})");
-        }
-        return new String[] {address.substring(0, Math.max(colon, 0)), port};
-    }
-
-    private Optional<Target> http(Section section) {
-        return section.find("http", Function.identity()).map(url -> {
-            checkVariables(section, "http", url);
-            if (!isHttp(url.replaceAll("\\$\\{[^}]*}", "1"))) {
-                section.addProblem(
-                        "http", url + " (expected: a URL, for instance http://127.0.0.1:${port.http}/health)");
-            }
-            return new Target.Http(url);
-        });
-    }
-
-    private Optional<Target> exec(Section section) {
-        List<String> argv = argv(section, "exec");
-        return argv.isEmpty() ? Optional.empty() : Optional.of(new Target.Exec(argv));
-    }
-
-    /** {@link URI} finds no host in a URL whose host name has an underscore, but connections to it work. */
-    private static boolean isHttp(String url) {
-        try {
-            URI uri = URI.create(url.replace('_', 'a'));
-            return uri.getHost() != null && ("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()));
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
-    }
-
     // ---- policies -------------------------------------------------------------------------------------------------
 
     private static Restart restart(Section top) {
@@ -378,8 +321,13 @@ final class ManifestReader {
                 .map(section -> {
                     Restart restart = new Restart(
                             section.get(
-                                    "backoff", defaultValue.backoff(), Values.duration(MIN_DURATION, NameRules.DAY)),
-                            section.get("most", defaultValue.most(), Values.duration(MIN_DURATION, NameRules.DAY)),
+                                    "backoff",
+                                    defaultValue.backoff(),
+                                    Values.duration(NameRules.MIN_DURATION, NameRules.DAY)),
+                            section.get(
+                                    "most",
+                                    defaultValue.most(),
+                                    Values.duration(NameRules.MIN_DURATION, NameRules.DAY)),
                             section.get("budget", defaultValue.budget(), Values.number(0, 1_000)),
                             section.get(
                                     "window",
@@ -404,19 +352,5 @@ final class ManifestReader {
                     return memory;
                 })
                 .orElse(defaultValue);
-    }
-
-    private static Path absolute(String text) {
-        Path path = Path.of(text);
-        if (!path.isAbsolute()) {
-            throw new IllegalArgumentException("an absolute path");
-        }
-        return path;
-    }
-
-    private void checkVariables(Section section, String key, String text) {
-        Template.unknown(text, ports)
-                .ifPresent(unknown -> section.addProblem(
-                        key, unknown + " (expected: ${port.NAME} of an endpoint; endpoints here: " + ports + ")"));
     }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * The valid and invalid manifests of a folder. An invalid file does not affect other units. Immutable.
  *
- * @param units the valid manifests, ordered so that each follows the units that it depends on
+ * @param units the valid manifests, one for each copy, ordered so that each follows the units that it depends on
  * @param problems the problems of invalid manifests by unit, with one line for each problem
  * @param misnamed files that are ignored because of their name but are probably manifests, with the reason
  * @param warnings values of valid manifests that were corrected, one line each
@@ -47,27 +47,63 @@ public record Manifests(
         Map<String, String> invalid = new TreeMap<>();
         Map<String, String> misnamed = new TreeMap<>();
         List<String> warnings = new ArrayList<>();
+        Map<String, List<Manifest>> copies = new TreeMap<>();
         for (Path file : files(place)) {
             String name = String.valueOf(file.getFileName());
             Matcher other = MISNAMED.matcher(name);
             if (!name.endsWith(ENDING) && other.matches()) {
                 misnamed.put(name, "not the name of a manifest (expected: " + other.group(1) + ENDING + "); rename it");
             }
-            if (name.endsWith(ENDING) || file.equals(place)) {
+            if (file.equals(place) && misnamed.containsKey(name) && !NameRules.isName(name)) {
+                invalid.put(name, misnamed.remove(name) + " [" + name + "]");
+            } else if (name.endsWith(ENDING) || file.equals(place)) {
                 String unit = unit(name);
                 Problems problems = new Problems(name);
                 try {
-                    valid.put(unit, readManifest(unit, host, file, problems));
-                    warnings.addAll(problems.warnings());
+                    List<Manifest> all = readManifest(unit, host, file, problems);
+                    valid.put(unit, all.get(0));
+                    copies.put(unit, all);
+                    warnings.addAll(problems.warnings().stream().distinct().toList());
                 } catch (ManifestException e) {
                     invalid.put(unit, String.valueOf(e.getMessage()));
                 }
             }
         }
         if (Files.isDirectory(place)) {
+            checkNames(copies, valid, invalid);
             checkDependencies(valid, invalid);
         }
-        return new Manifests(orderByDependencies(valid), invalid, misnamed, warnings);
+        List<Manifest> units = orderByDependencies(valid).stream()
+                .flatMap(first -> copies.getOrDefault(first.name(), List.of()).stream())
+                .toList();
+        return new Manifests(units, invalid, misnamed, warnings);
+    }
+
+    /** Whether the folder has another text for this manifest; false if it has no readable one. */
+    public static boolean hasChanged(Path folder, Manifest manifest) {
+        Path file = folder.resolve(manifest.name() + ENDING);
+        try {
+            return Files.size(file) > MAX_FILE_BYTES
+                    || !TextFile.read(file).equals(manifest.source().text());
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /** Rejects copies that have the name of another file. */
+    private static void checkNames(
+            Map<String, List<Manifest>> copies, Map<String, Manifest> valid, Map<String, String> invalid) {
+        copies.forEach((name, all) -> {
+            for (Manifest copy : all) {
+                if (copy.source().copy() > 0 && (copies.containsKey(copy.unit()) || invalid.containsKey(copy.unit()))) {
+                    valid.remove(name);
+                    invalid.put(
+                            name,
+                            "copies: " + copy.unit() + ENDING + " has the name of a copy (expected: different names) ["
+                                    + name + ENDING + "]");
+                }
+            }
+        });
     }
 
     private static List<Path> files(Path place) throws IOException {
@@ -86,7 +122,7 @@ public record Manifests(
         return name.endsWith(ENDING) ? name.substring(0, name.length() - ENDING.length()) : name;
     }
 
-    private static Manifest readManifest(String unit, String host, Path file, Problems problems)
+    private static List<Manifest> readManifest(String unit, String host, Path file, Problems problems)
             throws ManifestException {
         try {
             FilePermissionCheck.problem(file).ifPresent(problems::add);
@@ -113,16 +149,16 @@ public record Manifests(
             List<String> problems = new ArrayList<>();
             for (String other : manifest.after()) {
                 if (!all.containsKey(other) && !invalid.containsKey(other)) {
-                    problems.add("after: " + other + " (expected: a unit of the same folder) [" + manifest.unit()
+                    problems.add("after: " + other + " (expected: a unit of the same folder) [" + manifest.name()
                             + ENDING + "]");
                 }
             }
-            findCycle(manifest.unit(), all)
+            findCycle(manifest.name(), all)
                     .ifPresent(cycle -> problems.add("after: a cycle: " + String.join(" -> ", cycle)
-                            + " (expected: an order) [" + manifest.unit() + ENDING + "]"));
+                            + " (expected: an order) [" + manifest.name() + ENDING + "]"));
             if (!problems.isEmpty()) {
-                valid.remove(manifest.unit());
-                invalid.put(manifest.unit(), String.join("\n", problems));
+                valid.remove(manifest.name());
+                invalid.put(manifest.name(), String.join("\n", problems));
             }
         }
     }

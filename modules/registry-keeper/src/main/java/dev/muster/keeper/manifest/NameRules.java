@@ -2,6 +2,7 @@
 package dev.muster.keeper.manifest;
 
 import dev.muster.config.Values;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -11,13 +12,15 @@ import java.util.regex.Pattern;
  * format.
  */
 public final class NameRules {
+    static final Duration MIN_DURATION = Duration.ofMillis(50);
     static final Duration DAY = Duration.ofDays(1);
 
     private static final int MAX_PORT = 65_535;
     /** The same rule as in the registry. */
     private static final Pattern NAME = Pattern.compile("[a-z0-9](?:[a-z0-9_-]|\\.(?!\\.)){0,126}[a-z0-9]|[a-z0-9]");
 
-    static final String NAME_EXPECTED = "1 to 128 of a-z, 0-9, '.', '_', '-'";
+    private static final String SHAPE_EXPECTED = "; a letter or digit at both ends, and no '..'";
+    static final String NAME_EXPECTED = "1 to 128 of a-z, 0-9, '.', '_', '-'" + SHAPE_EXPECTED;
 
     private NameRules() {}
 
@@ -37,7 +40,7 @@ public final class NameRules {
     /** Parses the name of a service, which may contain capital letters. */
     static String service(String text) {
         if (!isName(text.toLowerCase(Locale.ROOT))) {
-            throw new IllegalArgumentException("1 to 128 letters of ASCII, digits, '.', '_', '-'");
+            throw new IllegalArgumentException("1 to 128 letters of ASCII, digits, '.', '_', '-'" + SHAPE_EXPECTED);
         }
         return text;
     }
@@ -47,6 +50,14 @@ public final class NameRules {
             throw new IllegalArgumentException("a text");
         }
         return text;
+    }
+
+    static Path absolute(String text) {
+        Path path = Path.of(text);
+        if (!path.isAbsolute()) {
+            throw new IllegalArgumentException("an absolute path");
+        }
+        return path;
     }
 
     static int port(String text) {

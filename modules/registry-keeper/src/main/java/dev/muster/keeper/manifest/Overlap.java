@@ -15,11 +15,16 @@ public final class Overlap {
 
     /** Why a process has to stop before its successor starts; empty if both can run at once. */
     public static Optional<String> obstacle(Manifest manifest) {
+        if (!manifest.overlap()) {
+            return Optional.of("it has overlap: false");
+        }
+        if (manifest.memory().restarts() == 0) {
+            return Optional.of("it has memory.restarts: 0");
+        }
         if (manifest.listing().isEmpty()) {
             return Optional.of("it has no automatic port");
         }
-        if (manifest.listing().get().endpoints().stream()
-                .anyMatch(address -> address.port().isPresent())) {
+        if (!manifest.fixedPorts().isEmpty()) {
             return Optional.of("its ports are fixed");
         }
         if (manifest.pidFile().isPresent()) {
@@ -33,6 +38,11 @@ public final class Overlap {
         return probes.stream().allMatch(probe -> usesOwnPort(probe.target()))
                 ? Optional.empty()
                 : Optional.of("a probe does not use ${port.NAME}");
+    }
+
+    /** Why the process of one manifest has to stop before that of another one starts. */
+    public static Optional<String> obstacle(Manifest running, Manifest next) {
+        return obstacle(next).or(() -> obstacle(running).map(why -> why + " in the manifest of the running process"));
     }
 
     private static boolean usesOwnPort(Target target) {

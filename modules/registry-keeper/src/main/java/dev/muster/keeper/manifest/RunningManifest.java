@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.manifest;
 
-import dev.muster.config.document.Problems;
 import dev.muster.keeper.manifest.Manifest.Listing;
 import dev.muster.keeper.manifest.Manifest.Probe;
 import java.util.List;
@@ -19,15 +18,15 @@ public final class RunningManifest {
         if (started.equals(loaded.source())) {
             return loaded;
         }
-        try {
-            String unit = loaded.unit();
-            return combine(
-                    ManifestReader.read(unit, started.host(), started.text(), HostFiles.ASSUMED, new Problems(unit)),
-                    loaded,
-                    started);
-        } catch (ManifestException ofALaterRelease) {
-            return loaded;
-        }
+        return stored(loaded.unit(), started)
+                .map(manifest -> combine(manifest, loaded, started))
+                .filter(running -> isOutdated(running, loaded))
+                .orElse(loaded);
+    }
+
+    /** Parses what the file of a unit has stored; empty if it has keys of a later release. */
+    public static Optional<Manifest> stored(String unit, Manifest.Source source) {
+        return ManifestReader.readStored(unit, source);
     }
 
     /** Whether {@code loaded} has changes that wait for the next start. */
@@ -43,18 +42,21 @@ public final class RunningManifest {
                 started.argv(),
                 started.environment(),
                 started.folder(),
+                started.launch(),
                 loaded.after(),
                 started.listing()
                         .map(listing -> combine(listing, loaded.listing().orElse(listing))),
                 started.pidFile(),
                 commands.stop(),
                 commands.reload(),
+                commands.signals(),
                 commands.check(),
                 combine(started.ready(), loaded.ready()),
                 combine(started.alive(), loaded.alive()),
                 loaded.start(),
                 loaded.drain(),
                 loaded.grace(),
+                loaded.overlap(),
                 loaded.restart(),
                 loaded.memory(),
                 loaded.routes(),

@@ -13,6 +13,9 @@ public final class Template {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
     private static final String PORT = "port.";
 
+    /** Stands for the process id in the commands {@code stop} and {@code reload}. */
+    public static final String PID = "${pid}";
+
     private Template() {}
 
     /** Returns the text with ports instead of variables. */
@@ -22,7 +25,7 @@ public final class Template {
                         String.valueOf(ports.get(match.group(1).substring(PORT.length())))));
     }
 
-    /** Whether the text of a valid manifest names a port. */
+    /** Whether the text of a valid manifest names a port or the process id, and so only one process. */
     public static boolean hasPort(String text) {
         return VARIABLE.matcher(text).find();
     }

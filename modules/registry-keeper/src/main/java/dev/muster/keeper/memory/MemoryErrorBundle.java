@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,9 +26,15 @@ import java.util.TreeMap;
  * @param newLog the log file of the process that replaces it, if both run at once
  * @param manifest the manifest of the unit, as text
  * @param facts the facts for the description of the bundle
+ * @param secrets the values that no text of the bundle shows
  */
 public record MemoryErrorBundle(
-        String unit, String name, Optional<Path> newLog, String manifest, Map<String, String> facts) {
+        String unit,
+        String name,
+        Optional<Path> newLog,
+        String manifest,
+        Map<String, String> facts,
+        List<String> secrets) {
 
     /** The beginning of a histogram, which has the largest classes. */
     private static final int HISTOGRAM_BYTES = 8 << 10;
@@ -51,7 +58,8 @@ public record MemoryErrorBundle(
         watched.ifPresent(
                 found -> texts.putAll(found.heap().files(context.clock().instant())));
         long pid = context.processes().isAlive(process) ? process.pid() : DiagnosedProcess.ENDED;
-        DiagnosedProcess target = new DiagnosedProcess(pid, console, true, Optional.of(log), newLog, texts, facts);
+        DiagnosedProcess target =
+                new DiagnosedProcess(pid, console, true, Optional.of(log), newLog, texts, facts, secrets);
         IncidentArchive.Draft draft = archive.create(unit, name);
         try {
             new Diagnostics(context.clock(), System::nanoTime).collect(draft.folder(), target, archive::refusal);

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
@@ -57,8 +58,14 @@ public final class Prober implements AutoCloseable {
      * fail. The future never fails; cancelling it ends the check.
      */
     public CompletableFuture<Boolean> probe(Target target, Map<String, Integer> ports, Duration timeout) {
+        return probe(target, ports, timeout, command -> {});
+    }
+
+    /** Like the other form; {@code setup} may change how a command is started. */
+    public CompletableFuture<Boolean> probe(
+            Target target, Map<String, Integer> ports, Duration timeout, Consumer<ProcessBuilder> setup) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        FutureTask<Boolean> check = new FutureTask<>(() -> passes(target, ports));
+        FutureTask<Boolean> check = new FutureTask<>(() -> passes(target, ports, setup));
         var unused = result.whenComplete((passed, cancelled) -> check.cancel(true));
         threads.execute(() -> {
             var unusedSame = result.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -85,7 +92,7 @@ public final class Prober implements AutoCloseable {
         }
     }
 
-    private boolean passes(Target target, Map<String, Integer> ports)
+    private boolean passes(Target target, Map<String, Integer> ports, Consumer<ProcessBuilder> setup)
             throws IOException, InterruptedException, ExecutionException {
         if (target instanceof Target.Tcp tcp) {
             int port = Integer.parseInt(Template.fill(tcp.port(), ports));
@@ -107,8 +114,12 @@ public final class Prober implements AutoCloseable {
             String authority = (host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]") + ":" + port;
             return passes(new ProbeRequest(Sender.KEEPER, Protocol.GRPC, authority, grpc.service(), null), host, port);
         }
-        return commandSucceeds(((Target.Exec) target)
-                .argv().stream().map(argument -> Template.fill(argument, ports)).toList());
+        return commandSucceeds(
+                ((Target.Exec) target)
+                        .argv().stream()
+                                .map(argument -> Template.fill(argument, ports))
+                                .toList(),
+                setup);
     }
 
     /** Asks the first address of the host. For gRPC, asks the first one that accepts a connection, as a channel does. */
@@ -150,12 +161,14 @@ public final class Prober implements AutoCloseable {
                 : host;
     }
 
-    private static boolean commandSucceeds(List<String> argv) throws IOException, InterruptedException {
+    private static boolean commandSucceeds(List<String> argv, Consumer<ProcessBuilder> setup)
+            throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(argv)
                 .redirectErrorStream(true)
                 .redirectInput(DEV_NULL)
                 .redirectOutput(DEV_NULL);
         builder.environment().keySet().retainAll(INHERITED_VARIABLES);
+        setup.accept(builder);
         Process process = builder.start();
         try {
             return process.waitFor() == 0;

@@ -8,10 +8,10 @@ import java.nio.charset.CharsetEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts processes that are independent of the keeper. Each process has its own session, so it does not receive
@@ -28,17 +28,40 @@ public final class Launcher {
 
     private final Path setsid;
 
+    private @Nullable List<String> signalReset;
+
     /**
      * Checks that the required system programs exist.
      *
      * @throws IOException if setsid is missing
      */
     public Launcher() throws IOException {
-        this.setsid = Stream.of("/usr/bin/setsid", "/bin/setsid")
-                .map(Path::of)
+        this.setsid = systemProgram("setsid");
+    }
+
+    static Path systemProgram(String name) throws IOException {
+        return Stream.of("/usr/bin", "/bin")
+                .map(folder -> Path.of(folder, name))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(() -> new IOException("/usr/bin/setsid is missing (expected: the package util-linux)"));
+                .orElseThrow(
+                        () -> new IOException("/usr/bin/" + name + " is missing (expected: the package util-linux)"));
+    }
+
+    /**
+     * What has to precede a command, so that it does not inherit blocked or ignored signals. A JVM blocks SIGQUIT, {@code nohup} ignores
+     * SIGHUP, and a background job SIGINT. Empty on hosts with coreutils before 8.31.
+     */
+    public synchronized List<String> signalReset() throws IOException {
+        if (signalReset == null) {
+            List<String> command = List.of("/usr/bin/env", "--default-signal");
+            Process trial = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(DEV_NULL)
+                    .start();
+            signalReset = trial.onExit().join().exitValue() == 0 ? command : List.of();
+        }
+        return signalReset;
     }
 
     /**
@@ -55,9 +78,12 @@ public final class Launcher {
         if (!Files.isExecutable(Path.of(argv.get(0)))) {
             throw new IOException(argv.get(0) + " cannot be executed");
         }
-        checkEncodable(argv);
-        checkEncodable(environment.keySet());
-        checkEncodable(environment.values());
+        for (String argument : argv) {
+            checkEncodable(argument, argument);
+        }
+        for (var variable : environment.entrySet()) {
+            checkEncodable(variable.getKey() + variable.getValue(), "the variable " + variable.getKey());
+        }
         List<String> command = new ArrayList<>();
         command.add(setsid.toString());
         command.addAll(argv);
@@ -72,15 +98,13 @@ public final class Launcher {
         return builder.start();
     }
 
-    /** Checks that the locale's encoding can represent all texts. The JDK silently replaces unsupported characters. */
-    private static void checkEncodable(Collection<String> texts) throws IOException {
+    /** Checks that the locale's encoding can represent a text. The JDK silently replaces unsupported characters. */
+    private static void checkEncodable(String text, String shown) throws IOException {
         String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
         CharsetEncoder encoder = Charset.forName(encoding).newEncoder();
-        for (String text : texts) {
-            if (!encoder.canEncode(text)) {
-                throw new IOException("the locale of the keeper (" + encoding + ") does not support some characters of "
-                        + text + " (expected: UTF-8; start the keeper with LANG=C.UTF-8)");
-            }
+        if (!encoder.canEncode(text)) {
+            throw new IOException("the locale of the keeper (" + encoding + ") does not support some characters of "
+                    + shown + " (expected: UTF-8; start the keeper with LANG=C.UTF-8)");
         }
     }
 }

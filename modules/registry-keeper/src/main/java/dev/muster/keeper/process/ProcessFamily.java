@@ -4,8 +4,10 @@ package dev.muster.keeper.process;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -13,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * A process and the others of its session. SIGTERM moves down the tree: a process gets it when its parent has ended, so
- * a server can stop its workers in its own way. Each process gets SIGTERM once. Not thread-safe.
+ * a server can stop its workers in its own way. Each process gets SIGTERM, or the signal of the manifest, once. Not thread-safe.
  */
 public final class ProcessFamily {
     private static final Pattern SHELL = Pattern.compile(".*/(?:(?:ba|da|a|k|z)?sh|busybox)");
@@ -29,6 +31,11 @@ public final class ProcessFamily {
 
     /** The members before the first SIGTERM. Later ones may be the work of a signal handler. */
     private List<ProcessId> original = List.of();
+
+    /** The descendants that have left the session. */
+    private final Set<ProcessId> strays = new HashSet<>();
+
+    private Optional<String> signal = Optional.empty();
 
     private ProcessFamily(Processes processes, ProcessId head, long session) {
         this.processes = processes;
@@ -49,6 +56,16 @@ public final class ProcessFamily {
                 && launch.ticks() > 0
                 && processes.findSession(session).stream().allMatch(member -> member.startTicks() >= launch.ticks());
         return new ProcessFamily(processes, daemon, isOwn ? session : daemon.pid());
+    }
+
+    /** Adds processes that may have left the session. */
+    public void include(Collection<ProcessId> descendants) {
+        strays.addAll(descendants);
+    }
+
+    /** Uses this signal in place of SIGTERM. */
+    public void stopWith(Optional<String> name) {
+        signal = name;
     }
 
     /** Sends SIGTERM to the head. */
@@ -80,6 +97,8 @@ public final class ProcessFamily {
                 .collect(Collectors.toSet());
         original.stream()
                 .filter(member -> shells.contains(processes.parentPid(member)))
+                .filter(member -> !readsFromAnother(member, original))
+                .toList()
                 .forEach(this::terminateOnce);
     }
 
@@ -92,7 +111,8 @@ public final class ProcessFamily {
         return Stream.concat(
                         Stream.concat(
                                         processes.findSession(session).stream(),
-                                        terminated.stream().filter(processes::isAlive))
+                                        Stream.concat(terminated.stream(), strays.stream())
+                                                .filter(processes::isAlive))
                                 .distinct()
                                 .filter(member -> !member.equals(head)),
                         Stream.of(head).filter(processes::isAlive))
@@ -132,7 +152,7 @@ public final class ProcessFamily {
                 .flatMap(child -> processes.find(child.pid()).stream())
                 .toList();
         if (children.isEmpty()) {
-            signals.terminate(id);
+            signal.ifPresentOrElse(name -> signals.send(name, id), () -> signals.terminate(id));
         }
         children.forEach(this::terminateOnce);
     }

@@ -10,8 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the processes of this host from {@code /proc}. Zombies without threads count as ended. Thread-safe. */
@@ -82,6 +84,15 @@ public final class Processes {
         return findAll(stat -> proc.environment(stat.id()).contains(line)).stream()
                 .sorted(Comparator.comparingLong(ProcessId::startTicks))
                 .toList();
+    }
+
+    /** The variables with which a process was started, as far as it has not overwritten them. */
+    public Map<String, String> environment(ProcessId id) {
+        return proc.environment(id.pid()).stream()
+                .map(line ->
+                        new String(line.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (first, second) -> first));
     }
 
     /** The lowest start time that a process can get from now on. */

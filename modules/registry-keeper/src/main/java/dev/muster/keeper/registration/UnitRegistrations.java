@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.registration;
 
-import dev.muster.client.Change;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
@@ -12,12 +11,12 @@ import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.host.DaemonThreads;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reconciles the registrations of all units with their desired state, in the session of the keeper's client. Callers set
  * the desired state and never block. A dedicated thread applies the newest desired state of each unit, immediately or
- * when the registry is reachable again. Thread-safe.
+ * when the registry is reachable again. Callers use one thread.
  *
  * <p>If another host has registered an instance, this keeper does not take it over. It reports the unit as not registered
  * and waits until the id is free. Otherwise two hosts with the same manifest would take the instance from each other
@@ -51,12 +50,16 @@ public final class UnitRegistrations implements AutoCloseable {
 
     private final MusterClient client;
     private final InstanceOwners owners;
+    private final ListingChecks checks;
     private final Listener listener;
     private final ScheduledExecutorService thread;
     /** The desired states that the thread has not applied yet, by unit. Empty means deregistered. */
     private final Map<String, Optional<DesiredRegistration>> pending = new LinkedHashMap<>();
-    /** The instances that should be UP, by unit. */
-    private final Map<String, InstanceKey> serving = new ConcurrentHashMap<>();
+    /** The newest desired states, by unit. */
+    private final Map<String, DesiredRegistration> latest = new ConcurrentHashMap<>();
+
+    /** Registrations that stay until the registry has accepted the new key of their unit. Confined to the thread. */
+    private final Map<String, Entry> renamed = new HashMap<>();
 
     /** The present registrations by unit. Only the thread changes them. */
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
@@ -73,9 +76,9 @@ public final class UnitRegistrations implements AutoCloseable {
     /**
      * The desired registration of a unit. Immutable.
      *
-     * @param start the number of the unit's start; each start is a new incarnation
+     * @param start the number of the unit's start, which is a new incarnation unless it has a claim
      * @param instance the instance to register
-     * @param claim the claim of the previous keeper process to this start; empty if there is none
+     * @param claim the claim to the registration that this start continues; empty if there is none
      * @param remedy tells the operator what to do if another host has registered the same instance
      */
     public record DesiredRegistration(long start, ServiceInstance instance, String claim, String remedy) {
@@ -101,15 +104,15 @@ public final class UnitRegistrations implements AutoCloseable {
     public UnitRegistrations(MusterClient client, InstanceKey keeper, Listener listener) {
         this.client = client;
         this.owners = new InstanceOwners(client, keeper);
+        this.checks = new ListingChecks(client);
         this.listener = listener;
         this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("muster-registrations"));
     }
 
     /** Sets the desired registration of a unit; empty means deregistered. Returns immediately. */
     public void setDesired(String unit, Optional<DesiredRegistration> desired) {
-        desired.map(DesiredRegistration::instance)
-                .filter(instance -> instance.status() == InstanceStatus.UP)
-                .ifPresentOrElse(instance -> serving.put(unit, instance.key()), () -> serving.remove(unit));
+        desired.ifPresentOrElse(present -> latest.put(unit, present), () -> latest.remove(unit));
+        checks.forget(unit);
         synchronized (pending) {
             pending.put(unit, desired);
         }
@@ -118,9 +121,10 @@ public final class UnitRegistrations implements AutoCloseable {
 
     /** Whether the list lacks an instance that should be UP, only because it is older than the registration. */
     public boolean isMissingFrom(ServiceSnapshot list) {
-        return serving.entrySet().stream().anyMatch(unit -> {
-            InstanceKey key = unit.getValue();
-            return key.namespace().equals(list.namespace())
+        return latest.entrySet().stream().anyMatch(unit -> {
+            InstanceKey key = unit.getValue().instance.key();
+            return unit.getValue().instance.status() == InstanceStatus.UP
+                    && key.namespace().equals(list.namespace())
                     && key.service().equals(list.service())
                     && list.serving().stream()
                             .noneMatch(instance -> instance.id().equals(key.id()))
@@ -136,7 +140,7 @@ public final class UnitRegistrations implements AutoCloseable {
 
     /** The reason why a unit is not registered as desired; empty if the registry is merely unreachable. */
     public Optional<String> problem(String unit) {
-        Entry entry = entries.get(unit);
+        Entry entry = upToDateEntry(unit);
         if (entry == null) {
             return Optional.empty();
         }
@@ -150,58 +154,35 @@ public final class UnitRegistrations implements AutoCloseable {
                         .map(UnitRegistrations::describe);
     }
 
-    /**
-     * Replaces one registration by another in one atomic batch, in a single attempt. The future returns whether the
-     * registry applied the batch, and fails if the outcome is unknown.
-     *
-     * @param up the unit that becomes UP
-     * @param draining the unit that becomes DRAINING; ignored if it is not registered
-     */
-    public CompletableFuture<Boolean> swap(String up, String draining) {
-        return CompletableFuture.supplyAsync(() -> swapNow(up, draining), thread);
+    /** The revision from which lists show the unit as desired; empty until the registry has confirmed that. Callers poll it. */
+    public OptionalLong confirmedRevision(String unit) {
+        Entry entry = upToDateEntry(unit);
+        Registration registration = activeRegistration(unit);
+        return entry == null || registration == null
+                ? OptionalLong.empty()
+                : checks.confirmedRevision(unit, registration, entry.desired.instance);
     }
 
-    private boolean swapNow(String up, String draining) {
-        Registration next = activeRegistration(up);
-        Registration previous = activeRegistration(draining);
-        if (next == null) {
-            return false;
-        }
-        List<Change> changes = new ArrayList<>(List.of(statusChange(next, InstanceStatus.UP)));
-        if (previous != null) {
-            changes.add(statusChange(previous, InstanceStatus.DRAINING));
-        }
-        MusterException unknown = null;
-        try {
-            client.writeAll(changes);
-        } catch (MusterException e) {
-            if (e.fate() == MusterException.Fate.NOT_APPLIED) {
-                LOG.info("the registry did not replace {} by {}: {}", draining, up, e.getMessage());
-                return false;
-            }
-            unknown = e;
-        }
-        // If the session is lost, the client registers the instances again with these statuses. After an unknown
-        // outcome, these updates bring the registry into a state from which later ones can continue.
-        setStatus(up, next, InstanceStatus.UP);
-        if (previous != null) {
-            setStatus(draining, previous, InstanceStatus.DRAINING);
-        }
-        if (unknown != null) {
-            throw unknown;
-        }
-        return true;
+    /** Completes when all earlier desired states were sent, and deregistrations are answered or have timed out. */
+    public CompletableFuture<Void> flush() {
+        return CompletableFuture.runAsync(this::reconcile, thread);
+    }
+
+    private @Nullable Entry upToDateEntry(String unit) {
+        Entry entry = entries.get(unit);
+        DesiredRegistration desired = latest.get(unit);
+        return entry != null
+                        && desired != null
+                        && entry.desired.start == desired.start
+                        && entry.desired.instance.equals(desired.instance)
+                ? entry
+                : null;
     }
 
     private @Nullable Registration activeRegistration(String unit) {
         Entry entry = entries.get(unit);
         Registration registration = entry == null ? null : entry.registration;
         return registration != null && registration.state() == Registration.State.REGISTERED ? registration : null;
-    }
-
-    private static Change statusChange(Registration registration, InstanceStatus status) {
-        return Change.update(
-                registration.instance().key(), InstanceUpdate.none().status(status));
     }
 
     @Override
@@ -222,22 +203,58 @@ public final class UnitRegistrations implements AutoCloseable {
 
     private void reconcile(String unit, Optional<DesiredRegistration> desired) {
         Entry entry = entries.get(unit);
-        Registration registration = entry == null ? null : entry.registration;
-        if (entry != null
-                && desired.filter(next -> next.start == entry.desired.start).isPresent()) {
-            ServiceInstance instance = desired.get().instance;
-            if (registration == null) {
-                entries.put(unit, new Entry(entry.desired.with(instance, entry.desired.claim), null, entry.problem));
-            } else {
-                setStatus(unit, registration, instance.status());
-            }
-            return;
+        if (desired.isEmpty()) {
+            deregister(entries.remove(unit));
+            deregister(renamed.remove(unit));
+        } else if (entry == null) {
+            register(unit, desired.get(), false);
+        } else if (!entry.desired.instance.key().equals(desired.get().instance.key())) {
+            rename(unit, entry, desired.get());
+        } else {
+            update(unit, entry, desired.get());
         }
+    }
+
+    private void update(String unit, Entry entry, DesiredRegistration next) {
+        Registration registration = entry.registration;
+        boolean isSameStart = next.start == entry.desired.start;
+        if (registration == null && isSameStart) {
+            entries.put(unit, new Entry(entry.desired.with(next.instance, entry.desired.claim), null, entry.problem));
+        } else if (registration == null || (!isSameStart && next.claim.isEmpty())) {
+            deregister(entries.remove(unit));
+            register(unit, next.with(next.instance, ""), false);
+        } else if (isSameStart
+                && entry.desired.instance.status(next.instance.status()).equals(next.instance)) {
+            setStatus(unit, registration, next.instance.status());
+        } else {
+            registration.replace(next.instance);
+            entries.put(unit, new Entry(next, registration, entry.problem));
+        }
+    }
+
+    /** Registers the new key before it gives up the former one, to which the unit may return. */
+    private void rename(String unit, Entry entry, DesiredRegistration next) {
+        Entry former = renamed.putIfAbsent(unit, entry);
         entries.remove(unit);
-        if (registration != null) {
-            registration.close();
+        if (former != null) {
+            deregister(entry);
         }
-        desired.ifPresent(next -> register(unit, next, false));
+        if (former != null
+                && former.registration != null
+                && !former.registration.state().isFinal()
+                && former.desired.instance.key().equals(next.instance.key())) {
+            renamed.remove(unit);
+            entries.put(unit, former);
+            update(unit, former, next);
+        } else {
+            register(unit, next.with(next.instance, ""), false);
+        }
+    }
+
+    private static void deregister(@Nullable Entry entry) {
+        if (entry != null && entry.registration != null) {
+            entry.registration.close();
+        }
     }
 
     /**
@@ -268,8 +285,9 @@ public final class UnitRegistrations implements AutoCloseable {
         Entry previous = entries.get(unit);
         entries.put(unit, new Entry(desired, registration, previous == null ? "" : previous.problem));
         registration.onState(state -> {
-            if (state == Registration.State.REGISTERED) {
-                listener.registered(unit, desired.start, registration.claim());
+            Entry entry = entries.get(unit);
+            if (state == Registration.State.REGISTERED && entry != null && entry.registration == registration) {
+                listener.registered(unit, entry.desired.start, registration.claim());
             }
             if (state != Registration.State.REGISTERING && !thread.isShutdown()) {
                 thread.execute(() -> runLogged(unit, () -> handleOutcome(unit, registration)));
@@ -283,9 +301,12 @@ public final class UnitRegistrations implements AutoCloseable {
         if (entry == null || entry.registration != registration) {
             return;
         }
-        DesiredRegistration withoutClaim = entry.desired.with(registration.instance(), "");
+        DesiredRegistration withoutClaim = entry.desired.with(entry.desired.instance, "");
         switch (registration.state()) {
-            case REGISTERED -> entries.put(unit, new Entry(entry.desired, registration, ""));
+            case REGISTERED -> {
+                entries.put(unit, new Entry(entry.desired, registration, ""));
+                deregister(renamed.remove(unit));
+            }
             case FENCED -> register(unit, withoutClaim, true);
             case REFUSED -> {
                 String problem =

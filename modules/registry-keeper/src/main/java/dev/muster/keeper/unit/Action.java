@@ -13,7 +13,10 @@ sealed interface Action {
     record RecordIncident(IncidentType type, String name, String text) implements Action {}
 
     /** Write the bundle of the old process, and report that with {@link Replacement#diagnosed}. */
-    record Diagnose(Replacement replacement) implements Action {}
+    record Diagnose(Replacement replacement, MemoryIncident incident) implements Action {}
+
+    /** Keep the last lines of the program that has made a deployment fail, before another process writes to the log. */
+    record QuoteLog() implements Action {}
 
     /** Do something with one process. */
     record OnProcess(Step step, UnitProcess process) implements Action {}
@@ -22,12 +25,12 @@ sealed interface Action {
     enum Step {
         /** Report the result with {@link UnitStateMachine#started} or {@link UnitStateMachine#startFailed}. */
         START,
+        /** This and the next three steps describe the one instance of the unit by this process. */
         LIST_UP,
         LIST_DOWN,
         LIST_DRAINING,
         DEREGISTER,
-        /** List it as UP and the other process as DRAINING, in one batch. Report that with {@link UnitStateMachine#switched}. */
-        SWITCH,
+
         /** Ask it to end, and then the processes that it leaves behind. */
         STOP,
         /** Kill it with all processes that it has started. */

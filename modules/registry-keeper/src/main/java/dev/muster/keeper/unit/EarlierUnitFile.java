@@ -37,13 +37,15 @@ final class EarlierUnitFile {
         return new UnitFile.Content(
                 memo,
                 stored.ports(),
-                stored.claim(),
+                second == null || firstRuns ? stored.claim() : second.claim(),
                 stored.slot(),
                 second,
                 stored.growth(),
                 details(stored.serving(), phase, stored, manifest, context),
                 null,
-                null);
+                null,
+                new UnitFile.Lifecycle(
+                        null, null, (second == null || firstRuns ? stored.slot() : second.slot()) == 1, false));
     }
 
     private static ProcessRecord.Details details(
@@ -62,6 +64,8 @@ final class EarlierUnitFile {
                 manifest.source(),
                 stored.memory().sizes(),
                 WatchMark.adopted(reported, context.log(manifest.unit(), process.slot())),
-                launch);
+                launch,
+                null,
+                false);
     }
 }

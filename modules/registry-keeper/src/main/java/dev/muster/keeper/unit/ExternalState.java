@@ -63,6 +63,10 @@ final class ExternalState {
 
     void stop(Instant now) {
         wanted = false;
+        drain(now);
+    }
+
+    void drain(Instant now) {
         if (isProbed()) {
             enter(Phase.DRAINING, now);
         }

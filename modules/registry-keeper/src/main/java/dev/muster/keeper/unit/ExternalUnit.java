@@ -38,13 +38,15 @@ final class ExternalUnit implements Unit {
     private final ExternalState state;
 
     private String claim;
+    private boolean isSuspended;
+    private boolean isRemoved;
     private Optional<InstanceStatus> published = Optional.empty();
 
     ExternalUnit(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry) throws IOException {
         this.manifest = manifest;
         this.context = context;
         this.file = UnitFile.open(context.data().resolve("units"), manifest.unit());
-        this.instances = new UnitInstances(manifest, registry, context.namespace());
+        this.instances = new UnitInstances(manifest, registry, context.namespace(), false);
         this.ports = new UnitPorts(manifest, context.ports()).allocate(Map.of(), true);
         this.probe = manifest.ready().orElseThrow();
         this.periodic = new PeriodicProbe(probe, context.loop());
@@ -68,6 +70,46 @@ final class ExternalUnit implements Unit {
     }
 
     @Override
+    public boolean isReady() {
+        return state.phase() == Phase.READY;
+    }
+
+    @Override
+    public boolean isWanted() {
+        return state.isWanted();
+    }
+
+    @Override
+    public boolean isDown() {
+        return state.phase() == Phase.DOWN;
+    }
+
+    @Override
+    public boolean isDraining() {
+        return state.phase() == Phase.DRAINING;
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return isRemoved;
+    }
+
+    @Override
+    public Publication publication() {
+        return published.isEmpty() ? Publication.DONE : instances.publication(context.proxies());
+    }
+
+    @Override
+    public Optional<UnitDeployer> deployer() {
+        return Optional.empty();
+    }
+
+    @Override
+    public List<String> secrets() {
+        return List.of();
+    }
+
+    @Override
     public JsonObject status() {
         // A note means that somebody has to act: the doctor warns of it.
         String note = state.phase() == Phase.UNREADY
@@ -79,7 +121,7 @@ final class ExternalUnit implements Unit {
                 toRecord(state.phase(), null, note),
                 state.since(),
                 ports,
-                instances.problem(SLOT).orElse(""),
+                instances.problem().orElse(""),
                 List.of(),
                 now());
         status.addProperty("end", "");
@@ -104,7 +146,7 @@ final class ExternalUnit implements Unit {
 
     @Override
     public void tick(boolean mayStart) {
-        state.tick(mayStart, now());
+        state.tick(mayStart && !isSuspended, now());
         publish();
         if (state.isProbed()) {
             periodic.probeIfDue(
@@ -133,6 +175,24 @@ final class ExternalUnit implements Unit {
         periodic.reset(true);
         save();
         publish();
+    }
+
+    @Override
+    public void suspend() {
+        isSuspended = true;
+        state.drain(now());
+        publish();
+    }
+
+    @Override
+    public void halt() {
+        // The drain is all that the keeper does for this program.
+    }
+
+    @Override
+    public void remove() {
+        isRemoved = true;
+        suspend();
     }
 
     @Override
@@ -171,12 +231,13 @@ final class ExternalUnit implements Unit {
     @Override
     public void notRegistered(long start, String reason) {
         LOG.warn("{} {}: {}", IncidentType.NOT_LISTED, unit(), reason);
-        context.recordIncident(instances.incident(IncidentType.NOT_LISTED, unit() + "." + start, SLOT, reason));
+        context.recordIncident(instances.incident(IncidentType.NOT_LISTED, unit() + "." + start, reason));
     }
 
     @Override
     public void close() {
-        // A running probe belongs to the keeper's prober, which ends it.
+        // The result of a running probe is ignored.
+        periodic.reset(true);
     }
 
     /** Stores and registers the status if it has changed. */
@@ -194,7 +255,7 @@ final class ExternalUnit implements Unit {
         status.ifPresentOrElse(
                 present ->
                         instances.register(new ProcessRecord(state.starts(), SLOT, null, ports, claim, null), present),
-                () -> instances.deregister(SLOT));
+                instances::deregister);
     }
 
     private void save() {
@@ -202,7 +263,17 @@ final class ExternalUnit implements Unit {
         UnitRecord record = toRecord(state.storedPhase(), file.content().memo().process(), null);
         try {
             file.write(new UnitFile.Content(
-                    record, ports, claim, SLOT, null, file.content().growth(), null, null, null));
+                    record,
+                    ports,
+                    claim,
+                    SLOT,
+                    null,
+                    file.content().growth(),
+                    null,
+                    null,
+                    null,
+                    new UnitFile.Lifecycle(
+                            new UnitManifests(manifest, null, false).toRecord(), null, false, isRemoved)));
         } catch (IOException e) {
             LOG.error("cannot write the state of {}; the next keeper process will not know it", unit(), e);
         }

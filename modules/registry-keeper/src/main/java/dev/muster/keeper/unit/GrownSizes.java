@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,8 +63,19 @@ final class GrownSizes {
 
     /** Forgets each growth that the manifest overrules, by another size or by its cap. */
     void yieldTo(Manifest manifest) {
-        forgetIf((option, bytes) -> bytes > manifest.memory().capBytes().orElse(bytes)
-                || overrules(declared(option, manifest), base(option).map(Base::declared), bytes));
+        forgetIf((option, bytes) -> isOverruled(option, bytes, manifest));
+    }
+
+    /** The sizes for a process of this manifest, which may not be in force yet. */
+    Map<MemoryOption, Long> sizesFor(Manifest manifest) {
+        return sizes.entrySet().stream()
+                .filter(size -> !isOverruled(size.getKey(), size.getValue(), manifest))
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private boolean isOverruled(MemoryOption option, long bytes, Manifest manifest) {
+        return bytes > manifest.memory().capBytes().orElse(bytes)
+                || overrules(declared(option, manifest), base(option).map(Base::declared), bytes);
     }
 
     /** Forgets each growth with which this process overrides a new size of the operator. Returns whether there was one. */

@@ -3,6 +3,8 @@ package dev.muster.keeper.unit;
 
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.ServiceView;
+import dev.muster.keeper.disk.LogGuard;
+import dev.muster.keeper.edge.Routes;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
@@ -16,8 +18,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -40,6 +43,8 @@ import org.slf4j.LoggerFactory;
  * @param journal the journal of incidents
  * @param archive the archive of diagnostics bundles
  * @param onIncident is called after each new incident in the journal
+ * @param logs guards the logs of running processes
+ * @param proxies the routes of each unit
  * @param namespace the namespace of units whose manifest does not set one
  */
 public record KeeperContext(
@@ -56,12 +61,19 @@ public record KeeperContext(
         IncidentJournal journal,
         IncidentArchive archive,
         Consumer<Incident> onIncident,
+        LogGuard logs,
+        Map<String, Routes> proxies,
         String namespace) {
     private static final Logger LOG = LoggerFactory.getLogger(KeeperContext.class);
 
     /** The log file of the process in this slot. */
     Path log(String unit, int slot) {
-        return data.resolve("logs").resolve(UnitInstances.name(unit, slot) + ".log");
+        return data.resolve("logs").resolve(unit + (slot == 0 ? "" : "+2") + ".log");
+    }
+
+    /** The log that a unit had last, according to its file. */
+    public Path lastLog(String unit) {
+        return log(unit, UnitFile.peek(data.resolve("units"), unit).slot());
     }
 
     /** The value of {@link Launcher#MARK_VARIABLE} for a start. */
@@ -97,10 +109,7 @@ public record KeeperContext(
         /** See {@link UnitRegistrations#problem}. */
         Optional<String> problem(String name);
 
-        /**
-         * See {@link UnitRegistrations#swap}. Returns whether the registry applied the change; fails if the outcome is
-         * unknown.
-         */
-        CompletableFuture<Boolean> swap(String up, String draining);
+        /** See {@link UnitRegistrations#confirmedRevision}. */
+        OptionalLong confirmedRevision(String name);
     }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Decides whether a memory error leads to a replacement, and with which size. Each size has its own budget. No I/O; not thread-safe. */
@@ -29,33 +30,35 @@ final class MemoryHealing {
     /** The replacements for one size, and the time of the last one. */
     private record Budget(int used, Instant last) {}
 
-    private final Manifest manifest;
+    private final Supplier<Manifest> inForce;
     private final HostFacts host;
     private final Consumer<Action> actions;
-    private final MemorySizing sizing;
+
     private final GrownSizes grown;
     private final Map<MemoryOption, Budget> budgets = new EnumMap<>(MemoryOption.class);
 
     /** The last reported refusal of each kind, which is not repeated. */
     private final Map<MemoryErrorKind, MemoryGrowth.Reason> refusals = new EnumMap<>(MemoryErrorKind.class);
 
-    MemoryHealing(Manifest manifest, MemoryRecord stored, HostFacts host, Consumer<Action> actions, Instant now) {
-        this.manifest = manifest;
+    MemoryHealing(
+            Supplier<Manifest> inForce, MemoryRecord stored, HostFacts host, Consumer<Action> actions, Instant now) {
+        this.inForce = inForce;
         this.host = host;
         this.actions = actions;
-        Manifest.Memory policy = manifest.memory();
-        Map<MemoryOption, Long> caps = new EnumMap<>(MemoryOption.class);
-        policy.capBytes().ifPresent(cap -> Stream.of(MemoryOption.values()).forEach(option -> caps.put(option, cap)));
-        this.sizing = new MemorySizing(
-                new MemoryPolicy(policy.growthPercent(), caps, policy.restarts(), MemoryPolicy.RESERVE_BYTES));
+
         this.grown = new GrownSizes(stored, host.totalMemory());
-        grown.yieldTo(manifest);
+
         Map<MemoryOption, Integer> counts = stored.replacements();
         if (counts != null) {
             counts.forEach((option, used) -> budgets.put(option, new Budget(used, now)));
         } else if (stored.sizes().size() == 1) {
             stored.sizes().keySet().forEach(option -> budgets.put(option, new Budget(stored.restarts(), now)));
         }
+        manifestChanged();
+    }
+
+    void manifestChanged() {
+        grown.yieldTo(inForce.get());
         // A new size in the manifest gets a new budget.
         budgets.keySet().retainAll(grown.sizes().keySet());
     }
@@ -88,8 +91,8 @@ final class MemoryHealing {
     /** Raises the size and announces a replacement, or reports why there is none. */
     Optional<Replacement> decide(UnitProcess process, MemoryError error, Instant now) {
         Optional<String> obstacle = obstacle(process);
-        boolean isOptional = error.early() && manifest.memory().early().isEmpty();
-        if ((error.early() && !manifest.replacesEarly()) || (isOptional && obstacle.isPresent())) {
+        boolean isOptional = error.early() && inForce.get().memory().early().isEmpty();
+        if ((error.early() && !inForce.get().replacesEarly()) || (isOptional && obstacle.isPresent())) {
             return Optional.empty();
         }
         int used = MemoryOption.forError(error.kind())
@@ -117,7 +120,7 @@ final class MemoryHealing {
         budgets.put(next.option(), new Budget(used + 1, now));
         grown.yieldTo(process);
         grown.grow(next.option(), next.toBytes(), process);
-        grown.yieldTo(manifest);
+        grown.yieldTo(inForce.get());
         return Optional.of(announce(process, error, next, used + 1, obstacle, now));
     }
 
@@ -125,6 +128,11 @@ final class MemoryHealing {
         long freed = overlaps || process.phase() == Phase.DOWN
                 ? 0
                 : process.size(MemoryOption.HEAP).orElse(0L);
+        Manifest.Memory policy = inForce.get().memory();
+        Map<MemoryOption, Long> caps = new EnumMap<>(MemoryOption.class);
+        policy.capBytes().ifPresent(cap -> Stream.of(MemoryOption.values()).forEach(option -> caps.put(option, cap)));
+        MemorySizing sizing = new MemorySizing(
+                new MemoryPolicy(policy.growthPercent(), caps, policy.restarts(), MemoryPolicy.RESERVE_BYTES));
         return sizing.next(
                 error.kind(),
                 process.options(),
@@ -151,14 +159,14 @@ final class MemoryHealing {
         facts.put("to", to);
         MemoryIncident incident = new MemoryIncident(newName(now), growth.option(), facts);
         actions.accept(incident.begun(error.describe() + " (pid " + process.pid() + "); " + to + " instead of " + from
-                + ", " + number + " of " + manifest.memory().restarts() + "; " + method + evidence(error)));
+                + ", " + number + " of " + inForce.get().memory().restarts() + "; " + method + evidence(error)));
         return new Replacement(incident, process, obstacle.isEmpty());
     }
 
     private Optional<String> obstacle(UnitProcess process) {
         return process.phase() == Phase.DOWN || !process.wasReady()
                 ? Optional.of("it does not serve")
-                : Overlap.obstacle(process.manifest()).or(() -> Overlap.obstacle(manifest));
+                : Overlap.obstacle(process.manifest()).or(() -> Overlap.obstacle(inForce.get()));
     }
 
     private static String evidence(MemoryError error) {

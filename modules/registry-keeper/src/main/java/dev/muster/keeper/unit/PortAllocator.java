@@ -34,7 +34,7 @@ public final class PortAllocator {
     }
 
     /** Makes a port available again. */
-    void release(int port) {
+    public void release(int port) {
         reserved.remove(port);
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
-import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.EnvironmentFile;
 import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.Exit;
@@ -13,6 +13,7 @@ import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ final class ProcessDriver {
     private static final Exit SUCCESS = new Exit(Exit.Cause.EXIT, 0);
 
     private final UnitProcess process;
-    private final Manifest manifest;
+    private final UnitSecrets secrets;
     private final KeeperContext context;
     private final Processes processes;
     private final Optional<PidFile> pidFile;
@@ -42,27 +43,49 @@ final class ProcessDriver {
     /** It belongs to the process until it has ended, because it could act on the next one. */
     private @Nullable Process stopCommand;
 
-    ProcessDriver(UnitProcess process, KeeperContext context) {
+    /** Empty until the process is started or adopted. */
+    private Optional<ProgramEnvironment> environment = Optional.empty();
+
+    ProcessDriver(UnitProcess process, UnitSecrets secrets, KeeperContext context) {
         this.process = process;
-        this.manifest = process.manifest();
+        this.secrets = secrets;
         this.context = context;
         this.processes = context.processes();
-        this.pidFile = manifest.pidFile().map(path -> new PidFile(path, processes));
+        this.pidFile = process.manifest().pidFile().map(path -> new PidFile(path, processes));
         this.oomKills = processes.oomKills();
+    }
+
+    /** The programs of the manifest, for this process. */
+    UnitPrograms programs() {
+        return environment
+                .map(known -> new UnitPrograms(process, known, secrets, context))
+                .orElseGet(() -> new UnitPrograms(process.manifest(), process.slot(), secrets, context));
+    }
+
+    void setUpProbe(ProcessBuilder probe) {
+        environment.orElseThrow().setUpProbe(probe, process.manifest(), process.ports());
+    }
+
+    /** Determines the variables of an adopted process. */
+    void adoptEnvironment() throws IOException {
+        environment = Optional.of(secrets.add(ProgramEnvironment.adopted(
+                process.manifest(), process.id().map(processes::environment).orElse(Map.of()))));
     }
 
     /** Determines what has to be in the unit's file before the process exists. */
     void prepare() throws IOException {
-        process.allocated(new UnitPorts(manifest, context.ports()).allocate(process.ports(), false));
+        environment = Optional.of(secrets.add(ProgramEnvironment.read(process.manifest())));
+        process.allocated(new UnitPorts(process.manifest(), context.ports()).allocate(process.ports(), false));
         process.launching(
                 pidFile.isPresent() ? pidFile.get().beforeLaunch() : PidFile.Launch.UNKNOWN,
-                WatchMark.atEndOf(context.log(manifest.unit(), process.slot())));
+                WatchMark.atEndOf(context.log(process.manifest().unit(), process.slot())),
+                EnvironmentFile.digest(environment.get().variables()));
     }
 
     /** Starts the program. The future completes when that ends. */
     CompletableFuture<?> launch() throws IOException {
-        Process started = new UnitPrograms(process, context)
-                .start(process.command(), context.marker(manifest.unit(), process.start()));
+        Process started = programs()
+                .start(process::withSizes, context.marker(process.manifest().unit(), process.start()));
         child = started;
         // If the process has ended already, an id that matches no process stands for it.
         ProcessId id = processes.find(started.pid()).orElse(new ProcessId("", started.pid(), 0));
@@ -87,7 +110,7 @@ final class ProcessDriver {
             return true;
         }
         // Only the mark proves that a session with the stored number is still that of the unit.
-        Optional<ProcessId> oldest = context.findMarked(manifest.unit(), process.start()).stream()
+        Optional<ProcessId> oldest = context.findMarked(process.manifest().unit(), process.start()).stream()
                 .filter(id -> stored.isEmpty()
                         || processes.sessionOf(id) == stored.get().pid())
                 .findFirst();
@@ -138,7 +161,7 @@ final class ProcessDriver {
     }
 
     private void follow(ProcessId id) {
-        LOG.info("{}: adopted the running process {}", manifest.unit(), id.pid());
+        LOG.info("{}: adopted the running process {}", process.manifest().unit(), id.pid());
         process.identified(id);
         family = Optional.of(
                 pidFile.isPresent()
@@ -156,7 +179,7 @@ final class ProcessDriver {
             exit = Exit.UNKNOWN;
         }
         if (process.phase() == Phase.STOPPING
-                && now.isAfter(process.since().plus(manifest.grace().dividedBy(2)))) {
+                && now.isAfter(process.since().plus(process.manifest().grace().dividedBy(2)))) {
             family.ifPresent(ProcessFamily::terminateBelowShells);
         }
         if (exit == null
@@ -175,7 +198,7 @@ final class ProcessDriver {
     private Optional<ProcessId> unknownDaemon() {
         return pidFile.filter(file -> process.id().isEmpty())
                 .flatMap(file -> file.read(process.launch())
-                        .or(() -> context.findMarked(manifest.unit(), process.start()).stream()
+                        .or(() -> context.findMarked(process.manifest().unit(), process.start()).stream()
                                 .findFirst()));
     }
 
@@ -188,16 +211,18 @@ final class ProcessDriver {
         }
     }
 
-    /** Runs the stop command or sends SIGTERM. A command without a port could reach the other process of the unit. */
+    /** Runs the stop command or sends the signal. A command without a port or pid could reach the other process of the unit. */
     void stop(boolean isAlone) {
-        if (manifest.stop().isEmpty() || !(isAlone || manifest.stop().stream().anyMatch(Template::hasPort))) {
+        includeStrays();
+        if (process.manifest().stop().isEmpty()
+                || !(isAlone || process.manifest().stop().stream().anyMatch(Template::hasPort))) {
             terminate();
             return;
         }
         try {
-            stopCommand = new UnitPrograms(process, context).startStopCommand(stopMarker());
+            stopCommand = programs().startCommand(process.manifest().stop(), stopMarker());
         } catch (IOException e) {
-            LOG.warn("{}: cannot run the stop command: {}", manifest.unit(), e.getMessage());
+            LOG.warn("{}: cannot run the stop command: {}", process.manifest().unit(), e.getMessage());
             terminate();
         }
     }
@@ -206,7 +231,7 @@ final class ProcessDriver {
         Process ended = stopCommand;
         if (ended != null && !ended.isAlive()) {
             stopCommand = null;
-            LOG.info("{}: the stop command ended with {}", manifest.unit(), ended.exitValue());
+            LOG.info("{}: the stop command ended with {}", process.manifest().unit(), ended.exitValue());
             if (ended.exitValue() != 0) {
                 terminate();
             }
@@ -219,14 +244,26 @@ final class ProcessDriver {
     }
 
     private String stopMarker() {
-        return context.marker(manifest.unit(), process.start()) + "/stop";
+        return context.marker(process.manifest().unit(), process.start()) + "/stop";
     }
 
     private void terminate() {
-        family.ifPresent(ProcessFamily::terminate);
+        family.ifPresent(known -> {
+            known.stopWith(process.manifest().signals().stop());
+            known.terminate();
+        });
+    }
+
+    /** A descendant that has left the session still has the mark. */
+    private void includeStrays() {
+        family.ifPresent(
+                known -> known.include(context.findMarked(process.manifest().unit(), process.start())));
     }
 
     void kill() {
+        if (process.id().isPresent()) {
+            includeStrays();
+        }
         if (stopCommand != null) {
             stopCommand.destroyForcibly();
             killStopCommand();
@@ -236,8 +273,9 @@ final class ProcessDriver {
 
     void dumpAndKill() {
         Optional<ProcessId> jvm = process.jvm().process().or(process::id);
-        Path log = context.log(manifest.unit(), process.slot());
-        Path dump = context.data().resolve("dumps").resolve(manifest.unit() + "." + process.start() + ".threads");
+        Path log = context.log(process.manifest().unit(), process.slot());
+        Path dump =
+                context.data().resolve("dumps").resolve(process.manifest().unit() + "." + process.start() + ".threads");
         context.workers().execute(() -> {
             jvm.ifPresent(id -> new ThreadDumpWriter(processes, context.signals()).write(id, log, dump));
             context.loop().execute(this::kill);

@@ -6,10 +6,14 @@ import dev.muster.keeper.memory.MemoryErrorBundle;
 import dev.muster.keeper.memory.MemoryWatch;
 import dev.muster.keeper.memory.Observation;
 import dev.muster.keeper.process.Exit;
+import dev.muster.keeper.process.OpenConnections;
 import dev.muster.keeper.process.ProcessId;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,18 +29,28 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     private final KeeperContext context;
     private final Runnable afterProbe;
     private final ProcessDriver driver;
-    private final UnitProbes probes;
+    private final UnitSecrets secrets;
+    private Manifest observed;
+    private UnitProbes probes;
+    private @Nullable CompletableFuture<Boolean> connections;
     private @Nullable MemoryWatch watch;
     private @Nullable ProcessId watched;
 
     /** {@code afterProbe} runs when the result of a probe may have led to actions. */
-    ProcessObserver(UnitProcess process, UnitStateMachine machine, KeeperContext context, Runnable afterProbe) {
+    ProcessObserver(
+            UnitProcess process,
+            UnitStateMachine machine,
+            UnitSecrets secrets,
+            KeeperContext context,
+            Runnable afterProbe) {
         this.process = process;
         this.machine = machine;
         this.context = context;
         this.afterProbe = afterProbe;
-        this.driver = new ProcessDriver(process, context);
-        this.probes = new UnitProbes(process.manifest(), context);
+        this.driver = new ProcessDriver(process, secrets, context);
+        this.secrets = secrets;
+        this.observed = process.manifest();
+        this.probes = new UnitProbes(observed, driver::setUpProbe, context);
     }
 
     ProcessDriver driver() {
@@ -48,6 +62,8 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         boolean runs = process.phase() != Phase.DOWN && driver.adopt();
         process.allocated(new UnitPorts(process.manifest(), context.ports()).allocate(process.ports(), runs));
         if (runs) {
+            driver.adoptEnvironment();
+            context.logs().guard(context.log(observed.unit(), process.slot()));
             machine.adopted(process);
         } else if (process.phase() != Phase.DOWN) {
             process.id().ifPresent(id -> report(jvm -> jvm.examineExit(Exit.UNKNOWN)));
@@ -59,6 +75,8 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         if (process.phase() == Phase.DOWN) {
             return;
         }
+        applyNewPolicies();
+        observeConnections();
         if (process.id().isEmpty() && driver.followPidFile()) {
             machine.started(process, now());
         }
@@ -73,6 +91,31 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         } else {
             report(MemoryWatch::poll);
             process.id().ifPresent(id -> probes.probe(process.phase(), id, process.ports(), now(), this));
+        }
+    }
+
+    private void applyNewPolicies() {
+        Manifest manifest = process.manifest();
+        if (!manifest.ready().equals(observed.ready()) || !manifest.alive().equals(observed.alive())) {
+            probes = new UnitProbes(manifest, driver::setUpProbe, context);
+        }
+        if (manifest.replacesEarly() != observed.replacesEarly()) {
+            watched = null;
+        }
+        observed = manifest;
+    }
+
+    private void observeConnections() {
+        if (machine.deployments()
+                .running()
+                .filter(deployment -> deployment.awaitsIdle(process, now()))
+                .isEmpty()) {
+            connections = null;
+        } else if (connections != null && !connections.getNow(true)) {
+            process.idle();
+        } else if (connections == null || connections.isDone()) {
+            Collection<Integer> ports = process.ports().values();
+            connections = CompletableFuture.supplyAsync(() -> OpenConnections.existAt(ports), context.workers());
         }
     }
 
@@ -96,15 +139,17 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     }
 
     /** Writes the bundle of this process on a worker thread, and returns what it shows. */
-    CompletableFuture<String> diagnose(Replacement replacement) {
+    CompletableFuture<String> diagnose(Replacement replacement, MemoryIncident incident) {
         Manifest manifest = process.manifest();
-        MemoryIncident incident = replacement.incident();
+        Map<String, String> facts = new TreeMap<>(incident.facts());
+        facts.replaceAll((name, fact) -> secrets.hideIn(fact));
         MemoryErrorBundle bundle = new MemoryErrorBundle(
                 manifest.unit(),
                 incident.name(),
                 Optional.of(context.log(manifest.unit(), 1 - process.slot())).filter(log -> replacement.overlaps()),
                 manifest.source().text(),
-                incident.facts());
+                facts,
+                secrets.values());
         MemoryWatch jvm = watch();
         boolean hasEnded = process.phase() == Phase.DOWN;
         // What the previous keeper got from the living process is better than a bundle without it.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * of the unit's file.
  *
  * @param start the number of the start
- * @param slot 0 or 1: selects one of the unit's two instance names
+ * @param slot 0 or 1: selects one of the unit's two logs
  * @param process the process, if its id is known already
  * @param ports the ports of the process, by endpoint name
  * @param claim the claim to the registration; empty if there is none
@@ -34,11 +34,15 @@ record ProcessRecord(
      * @param sizes the grown sizes that it got
      * @param mark the memory errors that are handled
      * @param launch tells its pid file from a stale one
+     * @param variables the digest of its files of variables
+     * @param isStillListed whether its drain waits for the registry and the routes
      */
     record Details(
             Phase phase,
             Manifest.Source manifest,
             Map<MemoryOption, Long> sizes,
             WatchMark mark,
-            PidFile.Launch launch) {}
+            PidFile.Launch launch,
+            @Nullable String variables,
+            boolean isStillListed) {}
 }

@@ -25,6 +25,11 @@ final class ProcessStatus {
                         ? "it did not end within its grace of " + Values.text(loaded.grace()) + " and was killed"
                         : "");
         status.addProperty("changed", runs && RunningManifest.isOutdated(serving.manifest(), loaded));
+        status.addProperty(
+                "withheld",
+                machine.manifests().isWithholding()
+                        && machine.deployments().running().isEmpty());
+        status.addProperty("preparing", machine.conditions().preparation().isPresent());
         status.addProperty("unwatched", runs ? serving.jvm().limitation() : "");
         status.add("sizes", sizes(serving, machine.grownSizes(), hostBytes));
         machine.processes().stream().skip(1).forEach(other -> {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.unit;
 
+import dev.muster.keeper.manifest.Manifest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -21,17 +22,19 @@ final class Replacement {
     /**
      * The form in the unit's file.
      *
+     * @param incident null for a deployment
      * @param old identifies the process that is replaced
      * @param diagnosis what its bundle shows; null until that is written
      */
     record Stored(
-            MemoryIncident incident,
+            @Nullable MemoryIncident incident,
             ProcessRecord old,
             boolean overlaps,
             int failedAttempts,
             @Nullable String diagnosis) {}
 
-    private final MemoryIncident incident;
+    private final @Nullable MemoryIncident incident;
+    private final @Nullable Manifest target;
     private final UnitProcess old;
     private final boolean overlaps;
     private int failedAttempts;
@@ -39,14 +42,28 @@ final class Replacement {
     private boolean isDiagnosing;
     private @Nullable String diagnosis;
 
+    private @Nullable String failure;
+
+    /** A replacement after a memory error, with the manifest in force. */
     Replacement(MemoryIncident incident, UnitProcess old, boolean overlaps) {
+        this(incident, null, old, overlaps);
+    }
+
+    /** The replacement of a {@link Deployment}. It has no bundle, and only one successor. */
+    Replacement(Manifest target, UnitProcess old, boolean overlaps) {
+        this(null, target, old, overlaps);
+    }
+
+    private Replacement(
+            @Nullable MemoryIncident incident, @Nullable Manifest target, UnitProcess old, boolean overlaps) {
         this.incident = incident;
+        this.target = target;
         this.old = old;
         this.overlaps = overlaps;
     }
 
-    Replacement(Stored stored, UnitProcess old) {
-        this(stored.incident(), old, stored.overlaps());
+    Replacement(Stored stored, @Nullable Manifest target, UnitProcess old) {
+        this(stored.incident(), target, old, stored.overlaps());
         failedAttempts = stored.failedAttempts();
         diagnosis = stored.diagnosis();
     }
@@ -60,8 +77,21 @@ final class Replacement {
                 diagnosis);
     }
 
-    MemoryIncident incident() {
-        return incident;
+    Optional<MemoryIncident> incident() {
+        return Optional.ofNullable(incident);
+    }
+
+    /** The manifest that a deployment brings. */
+    Optional<Manifest> target() {
+        return Optional.ofNullable(target);
+    }
+
+    Optional<String> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    void failed(String reason) {
+        failure = reason;
     }
 
     UnitProcess old() {
@@ -76,10 +106,6 @@ final class Replacement {
     /** Whether a successor may be started, or switched to. */
     boolean isDue(Instant now) {
         return !now.isBefore(nextStep);
-    }
-
-    void awaitRegistry() {
-        nextStep = Instant.MAX;
     }
 
     void retrySoon(Instant now) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,9 @@ final class RestartPolicy {
     /** The minimum retry interval of a unit that was given up. A longer maximum backoff takes precedence. */
     private static final Duration MIN_GAVE_UP_RETRY = Duration.ofSeconds(30);
 
-    private final Manifest manifest;
+    private static final Duration LONG_UNREADY = Duration.ofSeconds(30);
+
+    private final Supplier<Manifest> manifest;
     private final RandomGenerator random;
     private final Consumer<Action> actions;
     private List<Instant> restarts;
@@ -42,7 +45,11 @@ final class RestartPolicy {
     /** The start whose BEFORE incident has no outcome yet; 0 if there is none. */
     private long announced;
 
-    RestartPolicy(Manifest manifest, UnitRecord stored, HostFacts host, Consumer<Action> actions, Instant now) {
+    /** The beginning of the last unready time that was reported. */
+    private Instant reportedUnready = Instant.MIN;
+
+    RestartPolicy(
+            Supplier<Manifest> manifest, UnitRecord stored, HostFacts host, Consumer<Action> actions, Instant now) {
         this.manifest = manifest;
         this.random = host.random();
         this.actions = actions;
@@ -50,7 +57,7 @@ final class RestartPolicy {
         restarts = rebooted
                 ? List.of()
                 : stored.restarts().stream().map(Instant::ofEpochMilli).toList();
-        gaveUp = stored.gaveUp() && (!rebooted || manifest.restart().budget() == 0);
+        gaveUp = stored.gaveUp() && (!rebooted || manifest.get().restart().budget() == 0);
         cause = stored.cause();
         endedAt = now;
     }
@@ -71,7 +78,7 @@ final class RestartPolicy {
 
     /** Whether only an operator can start the unit. */
     boolean needsOperator() {
-        return gaveUp && (manifest.restart().budget() == 0 || nextStart.equals(Instant.MAX));
+        return gaveUp && (manifest.get().restart().budget() == 0 || nextStart.equals(Instant.MAX));
     }
 
     /** A pause delays only the starts that follow a failure. */
@@ -83,11 +90,11 @@ final class RestartPolicy {
         if (cause != null && !gaveUp) {
             announced = start;
             recordIncident(
-                    manifest.kind().beforeRestart(),
+                    manifest.get().kind().beforeRestart(),
                     start,
                     cause + "; starting again, " + restarts.size() + " of "
-                            + manifest.restart().budget() + " in "
-                            + format(manifest.restart().window()));
+                            + manifest.get().restart().budget() + " in "
+                            + format(manifest.get().restart().window()));
         }
     }
 
@@ -103,14 +110,30 @@ final class RestartPolicy {
 
     /** Gives a unit that was given up its budget back, when its process has been ready for a whole window. */
     void tick(UnitProcess process, Instant now) {
-        Duration window = manifest.restart().window();
+        Duration window = manifest.get().restart().window();
         if (gaveUp
                 && process.phase() == Phase.READY
                 && !now.isBefore(process.since().plus(window))) {
             announced = process.start();
-            recordIncident(manifest.kind().beforeRestart(), announced, "its restart budget was used up; trying again");
+            recordIncident(
+                    manifest.get().kind().beforeRestart(), announced, "its restart budget was used up; trying again");
             recordOutcome("OK: pid " + process.pid() + ", has run for " + format(window));
             reset(now);
+        }
+    }
+
+    /** Reports a process that gets no calls for a long time, and that no liveness probe will end. */
+    void reportIfStuck(UnitProcess process, Instant now) {
+        if (process.phase() == Phase.UNREADY
+                && process.manifest().alive().isEmpty()
+                && !process.since().equals(reportedUnready)
+                && !now.isBefore(process.since().plus(LONG_UNREADY))) {
+            reportedUnready = process.since();
+            recordIncident(
+                    IncidentType.PROCESS_UNREADY,
+                    process.start(),
+                    "process " + process.pid() + " has not been ready for " + format(LONG_UNREADY)
+                            + "; only a manifest with the probe alive restarts it");
         }
     }
 
@@ -137,20 +160,22 @@ final class RestartPolicy {
         nextStart = Instant.MAX;
     }
 
-    void schedule(String reason, long next, Instant now) {
+    /** {@code wasReady} is false after a failed start. The window forgets no restart then, however slowly the starts fail. */
+    void schedule(String reason, long next, boolean wasReady, Instant now) {
         cause = reason;
         if (gaveUp) {
             nextStart = now.plus(gaveUpRetryDelay());
             return;
         }
         endedAt = now;
-        if (manifest.kind() == Kind.TECHNICAL) {
+        if (manifest.get().kind() == Kind.TECHNICAL) {
             recordIncident(IncidentType.PROCESS_PID_IS_NOT_ALIVE, next, reason);
         }
-        Instant from = now.minus(manifest.restart().window());
-        List<Instant> recentRestarts = new ArrayList<>(
-                restarts.stream().filter(restart -> restart.isAfter(from)).toList());
-        if (recentRestarts.size() >= manifest.restart().budget()) {
+        Instant from = now.minus(manifest.get().restart().window());
+        List<Instant> recentRestarts = new ArrayList<>(restarts.stream()
+                .filter(restart -> !wasReady || restart.isAfter(from))
+                .toList());
+        if (recentRestarts.size() >= manifest.get().restart().budget()) {
             restarts = List.copyOf(recentRestarts);
             giveUp(reason, next, now);
             return;
@@ -159,7 +184,7 @@ final class RestartPolicy {
         recentRestarts.add(now);
         restarts = List.copyOf(recentRestarts);
         nextStart = now.plus(delay);
-        if (manifest.kind() == Kind.TECHNICAL) {
+        if (manifest.get().kind() == Kind.TECHNICAL) {
             recordIncident(IncidentType.PROCESS_PID_IS_NOT_ALIVE_ADD_TO_RESTART_LIST, next, "it should be running");
         }
         if (!delay.isZero()) {
@@ -167,17 +192,21 @@ final class RestartPolicy {
                     IncidentType.CRASH_LOOP_BACKOFF,
                     next,
                     reason + "; waiting " + delay.toMillis() + " ms before start " + recentRestarts.size() + " of "
-                            + manifest.restart().budget());
+                            + manifest.get().restart().budget());
         }
     }
 
     private void giveUp(String reason, long next, Instant now) {
+        boolean isWithinWindow =
+                restarts.stream().allMatch(now.minus(manifest.get().restart().window())::isBefore);
         recordIncident(
                 IncidentType.GAVE_UP,
                 next,
-                reason + "; started again " + restarts.size() + " times in "
-                        + format(manifest.restart().window())
-                        + (manifest.restart().budget() == 0
+                reason + "; started again " + restarts.size() + " times"
+                        + (isWithinWindow
+                                ? " in " + format(manifest.get().restart().window())
+                                : " in a row")
+                        + (manifest.get().restart().budget() == 0
                                 ? ", not started again until an operator starts it"
                                 : ", tried every " + format(maxRetryDelay()) + " from now on"));
         gaveUp = true;
@@ -189,7 +218,7 @@ final class RestartPolicy {
     }
 
     private Duration maxRetryDelay() {
-        Duration max = manifest.restart().most();
+        Duration max = manifest.get().restart().most();
         return max.compareTo(MIN_GAVE_UP_RETRY) > 0 ? max : MIN_GAVE_UP_RETRY;
     }
 
@@ -198,8 +227,8 @@ final class RestartPolicy {
         if (previousRestarts == 0) {
             return Duration.ZERO;
         }
-        long max = manifest.restart().most().toMillis();
-        long initial = manifest.restart().backoff().toMillis();
+        long max = manifest.get().restart().most().toMillis();
+        long initial = manifest.get().restart().backoff().toMillis();
         long maxMillis = Math.min(max, initial << Math.min(previousRestarts - 1, 20));
         return withJitter(maxMillis);
     }
@@ -213,7 +242,7 @@ final class RestartPolicy {
 
     private void recordOutcome(String text) {
         if (announced != 0) {
-            recordIncident(manifest.kind().afterRestart(), announced, text);
+            recordIncident(manifest.get().kind().afterRestart(), announced, text);
         }
         announced = 0;
         cause = null;

@@ -44,8 +44,9 @@ public final class UnfinishedIncidents {
                     .filter(decided -> journal.stream().noneMatch(written -> isSame(decided, written)))
                     .forEach(missing::add);
             Optional.ofNullable(file.replacement())
-                    .ifPresent(running ->
-                            continued.add(unit + "." + running.incident().name()));
+                    .map(Replacement.Stored::incident)
+                    .ifPresent(incident -> continued.add(unit + "." + incident.name()));
+            file.deployment().ifPresent(deployment -> continued.add(unit + "." + deployment.name()));
         });
         Map<String, Incident> open = new LinkedHashMap<>();
         Stream.concat(journal.stream(), missing.stream()).forEach(incident -> {

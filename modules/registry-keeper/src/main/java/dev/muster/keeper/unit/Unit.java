@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,6 +16,9 @@ import java.util.concurrent.CompletableFuture;
  * operator. Confined to the keeper's event loop.
  */
 public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalUnit {
+    /** Ends the name of a registration that is to be removed as soon as the registry has accepted it. */
+    String SECOND_INSTANCE = "+2";
+
     /** Continues with the state that the previous keeper process stored. */
     static Unit resume(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
@@ -22,6 +27,7 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
                 : new ExternalUnit(manifest, context, registry);
     }
 
+    /** The manifest in force. */
     Manifest manifest();
 
     default String unit() {
@@ -30,6 +36,28 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
 
     /** Whether units that depend on this one may start: it is ready, stopped or given up. */
     boolean isReadyOrEnded();
+
+    boolean isReady();
+
+    /** Whether no operator has stopped the unit. */
+    boolean isWanted();
+
+    /** Whether nothing of the unit runs or is listed. */
+    boolean isDown();
+
+    /** Whether callers may still be sent to a unit that is being stopped. */
+    boolean isDraining();
+
+    boolean isRemoved();
+
+    /** How far callers know the present state. Callers of this method poll it. */
+    Publication publication();
+
+    /** Empty for a unit without a process. */
+    Optional<UnitDeployer> deployer();
+
+    /** The values that no output may show. */
+    List<String> secrets();
 
     /** The status for the control socket. */
     JsonObject status();
@@ -68,6 +96,15 @@ public sealed interface Unit extends AutoCloseable permits UnitKeeper, ExternalU
     void stop();
 
     void restart();
+
+    /** Drains the unit, and starts no process until the next keeper. */
+    void suspend();
+
+    /** Stops a suspended unit. */
+    void halt();
+
+    /** Stops the unit when callers know of it. The keeper then forgets it. */
+    void remove();
 
     /** Suspends the supervision until this time. */
     void pause(Instant until);

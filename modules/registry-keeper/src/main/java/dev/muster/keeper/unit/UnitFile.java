@@ -5,12 +5,14 @@ import com.google.gson.Gson;
 import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.disk.DamagedFileException;
 import dev.muster.keeper.incident.Incident;
+import dev.muster.keeper.manifest.Manifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +31,13 @@ public final class UnitFile {
      * @param memo the state of the unit and of its serving process
      * @param ports the allocated ports, by endpoint name
      * @param claim the claim to the registration of the present start
-     * @param slot 0 or 1: selects one of the unit's two instance names
+     * @param slot 0 or 1: selects one of the unit's two logs
      * @param second the other process during a replacement: the successor before the switch, the old process after it
      * @param growth the state of the memory healing, if there is any
      * @param details those of the serving process. Releases up to 0.5.0 ignore this field and the following ones
      * @param replacement the running replacement
      * @param incidents those of the last decision, which the journal may still lack
+     * @param lifecycle what deployments have changed
      */
     record Content(
             UnitRecord memo,
@@ -45,17 +48,38 @@ public final class UnitFile {
             @Nullable MemoryRecord growth,
             ProcessRecord.@Nullable Details details,
             Replacement.@Nullable Stored replacement,
-            @Nullable List<Incident> incidents) {
-        static final Content NEW = new Content(UnitRecord.NEW, Map.of(), "", 0, null, null, null, null, null);
+            @Nullable List<Incident> incidents,
+            @Nullable Lifecycle lifecycle) {
+        static final Content NEW = new Content(UnitRecord.NEW, Map.of(), "", 0, null, null, null, null, null, null);
 
         ProcessRecord serving() {
             return new ProcessRecord(memo.starts(), slot, memo.process(), ports, claim, details);
+        }
+
+        /** Up to release 0.5.0, the slot also selects the id of the instance. A unit keeps the id that it had last. */
+        boolean hasSecondId() {
+            return lifecycle == null ? slot == 1 : lifecycle.hasSecondId();
+        }
+
+        Optional<Deployment.Stored> deployment() {
+            return Optional.ofNullable(lifecycle).map(Lifecycle::deployment);
         }
 
         MemoryRecord memory() {
             return growth == null ? MemoryRecord.NONE : growth;
         }
     }
+
+    /**
+     * The manifests of a unit, and its running deployment. Immutable.
+     *
+     * @param isRemoved whether the keeper forgets the unit when its process has ended
+     */
+    record Lifecycle(
+            UnitManifests.@Nullable Stored manifests,
+            Deployment.@Nullable Stored deployment,
+            boolean hasSecondId,
+            boolean isRemoved) {}
 
     private UnitFile(Path path, Content content) {
         this.path = path;
@@ -88,6 +112,19 @@ public final class UnitFile {
                     .map(name -> name.substring(0, name.length() - ENDING.length()))
                     .toList();
         }
+    }
+
+    /** The manifest that a unit had last; empty if it has no file, or one of a release up to 0.5.0. */
+    public static Optional<Manifest> manifestOf(Path folder, String unit) {
+        return Optional.ofNullable(peek(folder, unit).lifecycle())
+                .map(Lifecycle::manifests)
+                .flatMap(stored -> stored.parse(unit));
+    }
+
+    /** Whether the previous keeper has begun to remove the unit. */
+    public static boolean isRemoved(Path folder, String unit) {
+        Lifecycle lifecycle = peek(folder, unit).lifecycle();
+        return lifecycle != null && lifecycle.isRemoved();
     }
 
     /** The allocated ports of both processes of a unit. */

@@ -5,6 +5,7 @@ import dev.muster.client.Endpoint;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.ServiceInstance;
+import dev.muster.keeper.edge.Routes;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifest.Address;
@@ -13,15 +14,11 @@ import dev.muster.keeper.registration.UnitRegistrations;
 import dev.muster.reserved.IncidentType;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalLong;
 
-/**
- * Registers the processes of a unit as service instances, if the manifest requires it. A unit has two instance names,
- * slots 0 and 1, because both processes are registered during a rolling replacement. Confined to the keeper's event
- * loop.
- */
-public final class UnitInstances {
-    private static final String SECOND_SLOT_SUFFIX = "+2";
+/** Registers the one instance of a unit, as the manifest of one process describes it. Confined to the keeper's event loop. */
+final class UnitInstances {
+
     private static final String SECOND_ID_SUFFIX = ".2";
     private static final String REMEDY =
             "the id must be different on each host; set it in the manifest, for instance id: %s-${host}";
@@ -29,9 +26,11 @@ public final class UnitInstances {
     private final Manifest manifest;
     private final KeeperContext.RegistryAccess registry;
     private final String namespace;
+    private final boolean hasSecondId;
 
     /** {@code namespace} is the default for manifests that do not set one. */
-    UnitInstances(Manifest manifest, KeeperContext.RegistryAccess registry, String namespace) {
+    UnitInstances(Manifest manifest, KeeperContext.RegistryAccess registry, String namespace, boolean hasSecondId) {
+        this.hasSecondId = hasSecondId;
         this.manifest = manifest;
         this.registry = registry;
         this.namespace = manifest.listing()
@@ -40,37 +39,59 @@ public final class UnitInstances {
                 .orElse(namespace);
     }
 
-    /** Sets the desired registration of a process. */
+    /** Sets the desired registration. */
     void register(ProcessRecord process, InstanceStatus status) {
-        manifest.listing()
-                .ifPresent(listing -> registry.setDesired(
-                        name(manifest.unit(), process.slot()),
-                        Optional.of(new UnitRegistrations.DesiredRegistration(
-                                process.start(),
-                                instance(listing, process).status(status),
-                                process.claim(),
-                                REMEDY.formatted(listing.service())))));
+        registry.setDesired(manifest.unit(), desired(process, status));
     }
 
-    /** The reason why the slot is not registered as desired; empty if there is none. */
-    Optional<String> problem(int slot) {
-        return registry.problem(name(manifest.unit(), slot));
+    /** Takes over the second instance that a keeper up to release 0.5.0 had during a replacement, so that it can be removed. */
+    void takeOverSecond(ProcessRecord process) {
+        registry.setDesired(manifest.unit() + Unit.SECOND_INSTANCE, desired(process, InstanceStatus.DRAINING));
     }
 
-    /** Deregisters a slot. */
-    void deregister(int slot) {
-        registry.setDesired(name(manifest.unit(), slot), Optional.empty());
+    private Optional<UnitRegistrations.DesiredRegistration> desired(ProcessRecord process, InstanceStatus status) {
+        return manifest.listing()
+                .map(listing -> new UnitRegistrations.DesiredRegistration(
+                        process.start(),
+                        instance(listing, process).status(status),
+                        process.claim(),
+                        REMEDY.formatted(listing.service())));
     }
 
-    /** Sets one slot to UP and the other to DRAINING, in one batch. */
-    CompletableFuture<Boolean> swap(int up, int draining) {
-        return manifest.listing().isPresent()
-                ? registry.swap(name(manifest.unit(), up), name(manifest.unit(), draining))
-                : CompletableFuture.completedFuture(true);
+    /** The reason why the unit is not registered as desired; empty if there is none. */
+    Optional<String> problem() {
+        return registry.problem(manifest.unit());
     }
 
-    /** Creates an incident for the process in this slot. */
-    Incident incident(IncidentType type, String id, int slot, String text) {
+    void deregister() {
+        registry.setDesired(manifest.unit(), Optional.empty());
+    }
+
+    /** How far the registry and these proxies show the last {@link #register}. */
+    Publication publication(Map<String, Routes> proxies) {
+        if (manifest.listing().isEmpty()) {
+            return Publication.DONE;
+        }
+        OptionalLong revision = registry.confirmedRevision(manifest.unit());
+        if (revision.isEmpty()) {
+            return problem()
+                    .map(text -> new Publication(Publication.State.REFUSED_BY_REGISTRY, text))
+                    .orElse(Publication.AWAITS_REGISTRY);
+        }
+        InstanceKey key = key(manifest.listing().get());
+        for (var proxy : proxies.entrySet()) {
+            if (proxy.getValue().lagBehind(key, revision.getAsLong())) {
+                return new Publication(Publication.State.AWAITS_ROUTES, "the routes of " + proxy.getKey());
+            }
+            Optional<String> problem = proxy.getValue().problemWith(key);
+            if (problem.isPresent()) {
+                return new Publication(Publication.State.REFUSED_BY_PROXY, proxy.getKey() + ": " + problem.get());
+            }
+        }
+        return Publication.DONE;
+    }
+
+    Incident incident(IncidentType type, String id, String text) {
         Listing listing = manifest.listing().orElse(null);
         return new Incident(
                 0,
@@ -80,24 +101,12 @@ public final class UnitInstances {
                 manifest.unit(),
                 listing == null ? null : namespace,
                 listing == null ? null : listing.service(),
-                listing == null ? null : id(listing, slot),
+                listing == null ? null : key(listing).id(),
                 text);
     }
 
-    /** The name of a slot, for its registration and its log file. */
-    static String name(String unit, int slot) {
-        return slot == 0 ? unit : unit + SECOND_SLOT_SUFFIX;
-    }
-
-    /** The unit that a slot name belongs to. */
-    public static String unitOf(String name) {
-        return name.endsWith(SECOND_SLOT_SUFFIX)
-                ? name.substring(0, name.length() - SECOND_SLOT_SUFFIX.length())
-                : name;
-    }
-
     private ServiceInstance instance(Listing listing, ProcessRecord process) {
-        return ServiceInstance.of(InstanceKey.of(namespace, listing.service(), id(listing, process.slot())))
+        return ServiceInstance.of(key(listing))
                 .endpoints(listing.endpoints().stream()
                         .map(address -> new Endpoint(
                                 address.name(), address.protocol(), address.host(), port(address, process.ports())))
@@ -108,9 +117,8 @@ public final class UnitInstances {
                 .metadata(listing.metadata());
     }
 
-    /** The instance id of a slot. Two instances of one service need different ids. */
-    private static String id(Listing listing, int slot) {
-        return slot == 0 ? listing.id() : listing.id() + SECOND_ID_SUFFIX;
+    private InstanceKey key(Listing listing) {
+        return InstanceKey.of(namespace, listing.service(), listing.id() + (hasSecondId ? SECOND_ID_SUFFIX : ""));
     }
 
     private static int port(Address address, Map<String, Integer> ports) {

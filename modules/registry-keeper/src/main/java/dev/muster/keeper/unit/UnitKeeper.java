@@ -3,24 +3,23 @@ package dev.muster.keeper.unit;
 
 import com.google.gson.JsonObject;
 import dev.muster.client.InstanceStatus;
-import dev.muster.client.ServiceSnapshot;
-import dev.muster.keeper.edge.Routes;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.unit.Action.Step;
 import dev.muster.reserved.IncidentType;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,21 +30,25 @@ import org.slf4j.LoggerFactory;
 final class UnitKeeper implements Unit {
     private static final Logger LOG = LoggerFactory.getLogger(UnitKeeper.class);
 
-    private final Manifest manifest;
+    /** The commands start and restart wait this long for the registry and the routes. */
+    private static final Duration ANNOUNCEMENT = Duration.ofSeconds(5);
+
     private final KeeperContext context;
     private final KeeperContext.RegistryAccess registry;
     private final UnitFile file;
     private final UnitStateMachine machine;
-    private final Routes routes;
+    private final UnitRoutes routes;
+    private final UnitSecrets secrets = new UnitSecrets();
+    private final UnitDeployer deployer;
+    private final BeforeCommand before;
     private final Map<UnitProcess, ProcessObserver> observers = new HashMap<>();
     private boolean mayStart;
 
-    /** Those of the serving process. Worker threads run them. */
-    private volatile UnitPrograms programs;
+    private boolean isClosed;
 
     private UnitKeeper(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
-        this.manifest = manifest;
+
         this.context = context;
         this.registry = registry;
         this.file = UnitFile.open(context.data().resolve("units"), manifest.unit());
@@ -55,15 +58,15 @@ final class UnitKeeper implements Unit {
                 EarlierUnitFile.complete(file.content(), manifest, context),
                 new HostFacts(host.bootId(), host.totalMemory(), host::availableMemory, context.random()),
                 context.clock().instant());
-        this.programs = new UnitPrograms(machine.serving(), context);
-        this.routes = new Routes(
-                manifest.routes(),
-                Files.createDirectories(context.data().resolve("routes").resolve(manifest.unit())),
-                route -> registry.view(route.namespace(), route.service()),
-                new RouteProxy(),
-                context.clock(),
-                context.workers(),
-                context.loop());
+        this.routes = new UnitRoutes(
+                machine,
+                context,
+                registry,
+                this::programs,
+                reason -> record(incident(new Action.RecordIncident(IncidentType.ROUTES_KEPT_BACK, "routes", reason))));
+        this.deployer = new UnitDeployer(machine, routes, secrets, context.clock(), this::act);
+        this.before = new BeforeCommand(manifest.unit(), this::launchBefore, context);
+        machine.conditions().requireRouteFiles(routes::haveFilesOf);
     }
 
     /** Resumes the supervision of a unit with the state that the previous keeper process stored. */
@@ -73,14 +76,24 @@ final class UnitKeeper implements Unit {
         for (UnitProcess process : keeper.machine.processes()) {
             keeper.observer(process).adopt();
         }
-        keeper.programs = new UnitPrograms(keeper.machine.serving(), context);
+        UnitFile.Content stored = keeper.file.content();
         keeper.act();
+        keeper.removeSecondInstance(stored);
         return keeper;
+    }
+
+    private void removeSecondInstance(UnitFile.Content stored) {
+        ProcessRecord second = stored.second();
+        if (second != null && stored.lifecycle() == null) {
+            ProcessRecord surplus = (second.slot() == 1) == machine.hasSecondId() ? stored.serving() : second;
+            new UnitInstances(manifest(), registry, context.namespace(), !machine.hasSecondId())
+                    .takeOverSecond(surplus);
+        }
     }
 
     @Override
     public Manifest manifest() {
-        return manifest;
+        return machine.manifests().inForce();
     }
 
     @Override
@@ -90,28 +103,77 @@ final class UnitKeeper implements Unit {
     }
 
     @Override
+    public boolean isReady() {
+        return machine.serving().phase() == Phase.READY;
+    }
+
+    @Override
+    public boolean isWanted() {
+        return machine.summary().wanted();
+    }
+
+    @Override
+    public boolean isDown() {
+        return machine.serving().phase() == Phase.DOWN && !before.isRunning();
+    }
+
+    @Override
+    public boolean isDraining() {
+        return machine.processes().stream()
+                .anyMatch(process -> process.phase() == Phase.DRAINING && !process.isDrained(now()));
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return machine.deployments().isRemoved();
+    }
+
+    @Override
+    public Publication publication() {
+        UnitProcess serving = machine.serving();
+        boolean isListed = serving.wasReady() && serving.phase() != Phase.STOPPING && serving.phase() != Phase.DOWN;
+        return isListed ? instances(serving).publication(context.proxies()) : Publication.DONE;
+    }
+
+    @Override
+    public Optional<UnitDeployer> deployer() {
+        return Optional.of(deployer);
+    }
+
+    @Override
+    public List<String> secrets() {
+        return secrets.values();
+    }
+
+    @Override
     public JsonObject status() {
         UnitProcess serving = machine.serving();
         JsonObject status = UnitStatus.of(
-                manifest,
+                manifest(),
                 machine.summary(),
                 serving.since(),
                 serving.ports(),
-                instances(serving).problem(serving.slot()).orElse(""),
+                instances(serving).problem().orElse(""),
                 routes.states(),
                 now());
-        ProcessStatus.addTo(status, machine, manifest, context.processes().totalMemory());
+        ProcessStatus.addTo(status, machine, manifest(), context.processes().totalMemory());
+        status.addProperty("deployment", deployer.isDeploying() ? deployer.progress() : "");
+        status.addProperty(
+                "announcing",
+                isReady()
+                        && now().isBefore(serving.since().plus(ANNOUNCEMENT))
+                        && publication().isPending());
         return status;
     }
 
     @Override
     public Duration maxStopTime() {
-        return manifest.drain().plus(manifest.grace());
+        return manifest().drain().plus(manifest().grace());
     }
 
     @Override
     public Duration maxRestartTime() {
-        return maxStopTime().plus(manifest.start());
+        return maxStopTime().plus(manifest().start());
     }
 
     @Override
@@ -126,6 +188,7 @@ final class UnitKeeper implements Unit {
 
     @Override
     public void close() {
+        isClosed = true;
         observers.values().forEach(ProcessObserver::close);
         routes.close();
     }
@@ -136,10 +199,12 @@ final class UnitKeeper implements Unit {
     @Override
     public void tick(boolean dependenciesAreReady) {
         mayStart = dependenciesAreReady;
-        observe();
-        if (machine.serving().isServing() || machine.serving().phase() == Phase.DOWN) {
-            routes.tick();
+        if (machine.deployments().awaitsPublication()) {
+            machine.deployments().published(publication(), now());
         }
+        observe();
+        before.poll(machine.conditions().preparation().orElse(null), now());
+        routes.tick();
         act();
     }
 
@@ -166,6 +231,24 @@ final class UnitKeeper implements Unit {
     }
 
     @Override
+    public void suspend() {
+        machine.suspend(now());
+        act();
+    }
+
+    @Override
+    public void halt() {
+        machine.halt(now());
+        act();
+    }
+
+    @Override
+    public void remove() {
+        machine.deployments().remove(now());
+        act();
+    }
+
+    @Override
     public void pause(Instant until) {
         machine.pause(until);
         act();
@@ -179,7 +262,7 @@ final class UnitKeeper implements Unit {
 
     @Override
     public CompletableFuture<String> reload() {
-        return programs.reload();
+        return programs().reload();
     }
 
     @Override
@@ -188,10 +271,8 @@ final class UnitKeeper implements Unit {
         all.stream().filter(process -> process.start() == start).forEach(process -> process.registered(claim));
         // This keeper takes over the instance of a vanished process, so that it can remove it.
         UnitProcess only = all.get(0);
-        if (all.size() == 1 && only.start() != start) {
-            instances(only).deregister(1 - only.slot());
-        } else if (only.phase() == Phase.DOWN && !machine.summary().wanted()) {
-            instances(only).deregister(only.slot());
+        if ((only.start() != start && !only.wasReady()) || (only.phase() == Phase.DOWN && !machine.shouldRun())) {
+            instances(only).deregister();
         }
         save(List.of());
     }
@@ -206,10 +287,13 @@ final class UnitKeeper implements Unit {
 
     /** Stores each decision and then executes its actions, until there are no more actions. */
     private void act() {
-        while (true) {
+        while (!isClosed) {
             machine.tick(mayStart, now());
             List<Action> actions = machine.takeActions();
             if (actions.isEmpty()) {
+                if (observers.size() > machine.processes().size()) {
+                    forgetEndedProcesses();
+                }
                 save(List.of());
                 return;
             }
@@ -220,7 +304,7 @@ final class UnitKeeper implements Unit {
             save(incidents);
             incidents.forEach(this::record);
             actions.forEach(this::execute);
-            programs = new UnitPrograms(machine.serving(), context);
+
             forgetEndedProcesses();
         }
     }
@@ -236,11 +320,13 @@ final class UnitKeeper implements Unit {
     private void execute(Action action) {
         if (action instanceof Action.OnProcess order) {
             execute(order.step(), order.process());
+        } else if (action instanceof Action.QuoteLog) {
+            deployer.quoteLog();
         } else if (action instanceof Action.Diagnose diagnose) {
             Replacement replacement = diagnose.replacement();
             whenDone(
                     observer(replacement.old())
-                            .diagnose(replacement)
+                            .diagnose(replacement, diagnose.incident())
                             .exceptionally(failure -> "the bundle is incomplete: " + failure.getMessage()),
                     replacement::diagnosed);
         }
@@ -253,11 +339,8 @@ final class UnitKeeper implements Unit {
             case LIST_UP -> instances.register(process.toRecord(), InstanceStatus.UP);
             case LIST_DOWN -> instances.register(process.toRecord(), InstanceStatus.DOWN);
             case LIST_DRAINING -> instances.register(process.toRecord(), InstanceStatus.DRAINING);
-            case DEREGISTER -> instances.deregister(process.slot());
-            case SWITCH ->
-                whenDone(
-                        instances.swap(process.slot(), 1 - process.slot()).exceptionally(unknown -> false),
-                        applied -> machine.switched(process, applied, now()));
+            case DEREGISTER -> instances.deregister();
+
             case STOP -> observer(process).driver().stop(machine.processes().size() == 1);
             case KILL -> observer(process).driver().kill();
             case DUMP_AND_KILL -> observer(process).driver().dumpAndKill();
@@ -266,6 +349,11 @@ final class UnitKeeper implements Unit {
 
     private void launch(UnitProcess process) {
         ProcessDriver driver = observer(process).driver();
+        Path log = context.log(unit(), process.slot());
+        context.logs().guard(log);
+        if (machine.deployments().isTrying(process)) {
+            deployer.launching(log);
+        }
         try {
             driver.prepare();
             save(List.of());
@@ -278,6 +366,22 @@ final class UnitKeeper implements Unit {
         }
     }
 
+    private Process launchBefore(Manifest target, String marker) throws IOException {
+        int slot = machine.serving().slot();
+        // The running process has the other log.
+        int free = machine.serving().phase() == Phase.DOWN ? slot : 1 - slot;
+        deployer.launching(context.log(unit(), free));
+        return new UnitPrograms(target, free, secrets, context)
+                .startCommand(target.launch().before(), marker);
+    }
+
+    private UnitPrograms programs() {
+        UnitProcess serving = machine.serving();
+        return serving.phase() == Phase.DOWN
+                ? new UnitPrograms(machine.activeManifest(), serving.slot(), secrets, context)
+                : observer(serving).driver().programs();
+    }
+
     private void forgetEndedProcesses() {
         List<UnitProcess> remaining = machine.processes();
         observers.forEach((process, observer) -> {
@@ -287,6 +391,10 @@ final class UnitKeeper implements Unit {
             }
         });
         observers.keySet().retainAll(remaining);
+        IntStream.of(0, 1)
+                .filter(slot -> remaining.stream()
+                        .noneMatch(process -> process.slot() == slot && process.phase() != Phase.DOWN))
+                .forEach(slot -> context.logs().release(context.log(unit(), slot)));
         remaining.forEach(process -> process.ports().values().forEach(context.ports()::reserve));
     }
 
@@ -308,7 +416,7 @@ final class UnitKeeper implements Unit {
 
     private Incident incident(Action.RecordIncident action) {
         UnitProcess serving = machine.serving();
-        return instances(serving).incident(action.type(), unit() + "." + action.name(), serving.slot(), action.text());
+        return instances(serving).incident(action.type(), unit() + "." + action.name(), secrets.hideIn(action.text()));
     }
 
     private void record(Incident incident) {
@@ -317,42 +425,15 @@ final class UnitKeeper implements Unit {
     }
 
     private ProcessObserver observer(UnitProcess process) {
-        return observers.computeIfAbsent(process, each -> new ProcessObserver(each, machine, context, this::act));
+        return observers.computeIfAbsent(
+                process, each -> new ProcessObserver(each, machine, secrets, context, this::act));
     }
 
     private UnitInstances instances(UnitProcess process) {
-        return new UnitInstances(process.manifest(), registry, context.namespace());
+        return new UnitInstances(process.manifest(), registry, context.namespace(), machine.hasSecondId());
     }
 
     private Instant now() {
         return context.clock().instant();
-    }
-
-    /** The unit in its role as a proxy that reads route files. */
-    private final class RouteProxy implements Routes.Proxy {
-        @Override
-        public Routes.Check check() {
-            return programs.check();
-        }
-
-        @Override
-        public int reload() {
-            return programs.reloadUnchecked();
-        }
-
-        @Override
-        public boolean isRunning() {
-            return machine.serving().isServing();
-        }
-
-        @Override
-        public boolean lacksOwnInstance(ServiceSnapshot list) {
-            return registry.lacksOwnInstance(list);
-        }
-
-        @Override
-        public void routesRejected(String reason) {
-            record(incident(new Action.RecordIncident(IncidentType.ROUTES_KEPT_BACK, "routes", reason)));
-        }
     }
 }

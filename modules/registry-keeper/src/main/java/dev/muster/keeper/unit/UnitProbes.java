@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Probes the readiness and liveness of one process at the intervals of its manifest. Without probes in the
@@ -22,6 +23,7 @@ final class UnitProbes {
 
     private final Manifest manifest;
     private final KeeperContext context;
+    private final Consumer<ProcessBuilder> setup;
     private final Optional<Probe> startProbe;
 
     /** Separate from {@link #ready}, because the failures of a starting process must not count once it is ready. */
@@ -39,7 +41,8 @@ final class UnitProbes {
         void hung(String reason);
     }
 
-    UnitProbes(Manifest manifest, KeeperContext context) {
+    UnitProbes(Manifest manifest, Consumer<ProcessBuilder> setup, KeeperContext context) {
+        this.setup = setup;
         this.manifest = manifest;
         this.context = context;
         this.startProbe = manifest.ready().or(manifest::alive);
@@ -80,7 +83,7 @@ final class UnitProbes {
     }
 
     private CompletableFuture<Boolean> run(Optional<Probe> probe, Map<String, Integer> ports) {
-        return probe.map(definition -> context.prober().probe(definition.target(), ports, definition.timeout()))
+        return probe.map(definition -> context.prober().probe(definition.target(), ports, definition.timeout(), setup))
                 .orElse(CompletableFuture.completedFuture(true));
     }
 

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a unit from its start to its end, with the manifest that has started it. It decides the status of its
- * instance, and has the one stop procedure: drain, wait for a bundle, ask to end, wait for the grace, kill. No I/O; not
+ * One process of a unit from its start to its end, with the manifest that has started it. It decides the status of the
+ * instance unless it stands by, and has the one stop procedure: drain, wait for a bundle, ask to end, wait for the grace, kill. No I/O; not
  * thread-safe.
  */
 final class UnitProcess {
@@ -32,10 +32,11 @@ final class UnitProcess {
 
     private final long start;
     private final int slot;
-    private final Manifest manifest;
+
     private final Map<MemoryOption, Long> sizes;
     private final Consumer<Action> actions;
     private final PendingError error;
+    private Manifest manifest;
     private Phase phase;
     private Instant since;
     private @Nullable ProcessId id;
@@ -49,6 +50,9 @@ final class UnitProcess {
     private boolean wasReady;
     private boolean isStandby;
     private boolean isKilled;
+    private boolean isStillListed;
+    private boolean isIdle;
+    private @Nullable String variables;
 
     /** Continues from a record. {@code loaded} is the manifest that the keeper has now. */
     UnitProcess(
@@ -66,6 +70,8 @@ final class UnitProcess {
         this.manifest = phase == Phase.DOWN ? loaded : RunningManifest.of(details.manifest(), loaded);
         this.sizes = details.sizes();
         this.launch = details.launch();
+        this.variables = details.variables();
+        this.isStillListed = details.isStillListed();
         this.error = new PendingError(details.mark());
         this.actions = actions;
         this.since = now;
@@ -79,7 +85,8 @@ final class UnitProcess {
                 phase == Phase.DOWN ? null : id,
                 ports,
                 claim,
-                new ProcessRecord.Details(phase, manifest.source(), sizes, error.mark(), launch));
+                new ProcessRecord.Details(
+                        phase, manifest.source(), sizes, error.mark(), launch, variables, isStillListed));
     }
 
     long start() {
@@ -142,7 +149,22 @@ final class UnitProcess {
         return wasReady;
     }
 
-    /** Whether the process is a successor that must get no calls yet. */
+    /** The digest of the variables that the process got from files; empty if that is unknown. */
+    Optional<String> variables() {
+        return Optional.ofNullable(variables);
+    }
+
+    /** Whether the process drains, while callers may not have been told yet. */
+    boolean isStillListed() {
+        return isStillListed && phase == Phase.DRAINING;
+    }
+
+    /** Whether the drained process was seen without a connection. */
+    boolean isIdle() {
+        return isIdle;
+    }
+
+    /** Whether the instance of the unit describes the other process. */
     boolean isStandby() {
         return isStandby;
     }
@@ -167,7 +189,9 @@ final class UnitProcess {
 
     /** Whether the process is ending, and no caller depends on it any more. */
     boolean isDrained(Instant now) {
-        return phase == Phase.DRAINING ? !wasReady || hasElapsed(manifest.drain(), now) : !isActive();
+        return phase == Phase.DRAINING
+                ? !wasReady || (!isStillListed && hasElapsed(manifest.drain(), now))
+                : !isActive();
     }
 
     boolean hasProbe() {
@@ -181,7 +205,11 @@ final class UnitProcess {
 
     /** The command of the manifest with the grown sizes. */
     LaunchCommand command() {
-        LaunchCommand command = new LaunchCommand(manifest.argv(), manifest.environment());
+        return withSizes(new LaunchCommand(manifest.argv(), manifest.environment()));
+    }
+
+    LaunchCommand withSizes(LaunchCommand plain) {
+        LaunchCommand command = plain;
         for (var size : new TreeMap<>(sizes).entrySet()) {
             command = command.with(size.getKey(), size.getValue());
         }
@@ -205,7 +233,8 @@ final class UnitProcess {
         ports = newPorts;
     }
 
-    void launching(PidFile.Launch newLaunch, WatchMark mark) {
+    void launching(PidFile.Launch newLaunch, WatchMark mark, String newVariables) {
+        variables = newVariables;
         launch = newLaunch;
         error.add(List.of(), mark, since);
     }
@@ -216,6 +245,29 @@ final class UnitProcess {
 
     void registered(String newClaim) {
         claim = newClaim;
+    }
+
+    void idle() {
+        isIdle = true;
+    }
+
+    /** Applies the policies of a manifest. */
+    void reload(Manifest loaded) {
+        manifest = phase == Phase.DOWN ? loaded : RunningManifest.of(manifest.source(), loaded);
+        if (isServing()) {
+            publish();
+        }
+    }
+
+    /** Continues the registration of another process, so that the overrides of operators stay. */
+    void inheritClaim(UnitProcess other) {
+        if (!other.claim.isEmpty() && key().equals(other.key())) {
+            claim = other.claim;
+        }
+    }
+
+    private Optional<List<String>> key() {
+        return manifest.listing().map(listing -> List.of(listing.namespace(), listing.service(), listing.id()));
     }
 
     void observed(Observation observation, Instant now) {
@@ -248,7 +300,10 @@ final class UnitProcess {
         isStandby = true;
     }
 
-    void takeOver() {
+    /** Takes the place of the other process in the list. */
+    void takeOver(UnitProcess other) {
+        inheritClaim(other);
+        other.standBy();
         isStandby = false;
         publish();
     }
@@ -260,10 +315,27 @@ final class UnitProcess {
         }
     }
 
+    /** Begins the stop procedure, but the drain only when callers know of it; see {@link #unlisted}. */
+    void retireWhenUnlisted(Instant now) {
+        if (isActive()) {
+            retire(now);
+            isStillListed = wasReady;
+        }
+    }
+
+    /** The list and the routes no longer lead to the process, or nobody waits for that any more. */
+    void unlisted(Instant now) {
+        if (isStillListed()) {
+            since = now;
+        }
+        isStillListed = false;
+    }
+
     /** Ends the stop procedure if the process was not yet asked to end. Returns whether it serves again. */
     boolean serveAgain(Instant now) {
         if (phase == Phase.DRAINING) {
-            enter(Phase.READY, now);
+            release();
+            enter(wasReady ? Phase.READY : Phase.STARTING, now);
         }
         return isServing();
     }
@@ -318,22 +390,24 @@ final class UnitProcess {
     /** The process has ended while no keeper ran. The session of the previous keeper may still list it as UP. */
     void vanished(Instant now) {
         end("ended while no keeper ran", now);
-        order(Step.LIST_DOWN);
+        if (!isStandby) {
+            order(Step.LIST_DOWN);
+        }
     }
 
     /** Orders the status that the instance should have. */
     void publish() {
+        if (isStandby) {
+            return;
+        }
         switch (phase) {
-            case READY -> order(isStandby ? Step.LIST_DOWN : Step.LIST_UP);
+            case READY -> order(Step.LIST_UP);
             case STARTING, UNREADY, HUNG, DRAINING -> {
-                if (wasReady || isStandby) {
+                if (wasReady) {
                     order(phase == Phase.DRAINING ? Step.LIST_DRAINING : Step.LIST_DOWN);
                 }
             }
-            case STOPPING, DOWN -> {
-                claim = "";
-                order(Step.DEREGISTER);
-            }
+            case STOPPING, DOWN -> order(Step.DEREGISTER);
         }
     }
 
@@ -357,6 +431,8 @@ final class UnitProcess {
 
     private void enter(Phase next, Instant now) {
         phase = next;
+        isStillListed = false;
+        isIdle = false;
         since = now;
         publish();
     }

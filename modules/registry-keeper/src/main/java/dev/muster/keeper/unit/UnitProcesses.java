@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,51 +21,73 @@ import org.jspecify.annotations.Nullable;
  * serves on. A replacement without overlap only retires the current process. No I/O; not thread-safe.
  */
 final class UnitProcesses {
-    private final Manifest manifest;
-    private final Supplier<Map<MemoryOption, Long>> sizes;
+    private final UnitManifests manifests;
+    private final Function<Manifest, Map<MemoryOption, Long>> sizes;
     private final Consumer<Action> actions;
     private UnitProcess current;
     private @Nullable UnitProcess successor;
     private @Nullable Replacement replacement;
     private long lastStart;
 
-    /** Continues from the unit's file. {@code sizes} are the grown sizes for new processes. */
+    /**
+     * Continues from the unit's file.
+     *
+     * @param sizes the grown sizes for a new process
+     * @param target the manifest of the running deployment
+     */
     UnitProcesses(
-            Manifest manifest,
+            UnitManifests manifests,
             UnitFile.Content stored,
-            Supplier<Map<MemoryOption, Long>> sizes,
+            Optional<Manifest> target,
+            Function<Manifest, Map<MemoryOption, Long>> sizes,
             Consumer<Action> actions,
             Instant now) {
-        this.manifest = manifest;
+        this.manifests = manifests;
         this.sizes = sizes;
         this.actions = actions;
-        current = restore(stored.serving(), stored.memo().phase(), now);
-        lastStart = current.start();
+        Replacement.Stored running = stored.replacement();
+        Optional<Manifest> next = target.filter(manifest -> running != null && running.incident() == null);
+        long oldStart = running == null ? 0 : running.old().start();
+        Function<ProcessRecord, Manifest> loaded =
+                record -> next.filter(manifest -> record.start() > oldStart).orElse(manifests.inForce());
+        current = restore(
+                stored.serving(), loaded.apply(stored.serving()), stored.memo().phase(), now);
+        lastStart = Math.max(
+                current.start(),
+                stored.deployment().map(Deployment.Stored::lastStart).orElse(0L));
         ProcessRecord second = stored.second();
         if (second != null) {
-            UnitProcess other = restore(second, Phase.STOPPING, now);
-            if (other.start() > lastStart) {
-                lastStart = other.start();
-                other.standBy();
+            UnitProcess other = restore(second, loaded.apply(second), Phase.STOPPING, now);
+            other.standBy();
+            lastStart = Math.max(lastStart, other.start());
+            if (other.start() > current.start()) {
                 successor = other;
             } else {
                 successor = current;
                 current = other;
             }
         }
-        Replacement.Stored running = stored.replacement();
-        if (running != null) {
+        if (running != null && (running.incident() != null || next.isPresent())) {
             boolean remains = running.old().start() == current.start() && current.phase() != Phase.DOWN;
-            replacement = new Replacement(running, remains ? current : restore(running.old(), Phase.DOWN, now));
+            replacement = new Replacement(
+                    running,
+                    next.orElse(null),
+                    remains ? current : restore(running.old(), manifests.inForce(), Phase.DOWN, now));
         }
     }
 
-    /** A record without details gets this phase, and the present manifest and sizes. */
-    private UnitProcess restore(ProcessRecord record, Phase phase, Instant now) {
+    /** A record without details gets this phase, this manifest and the present sizes. */
+    private UnitProcess restore(ProcessRecord record, Manifest manifest, Phase phase, Instant now) {
         ProcessRecord.Details details = record.details();
         if (details == null) {
             details = new ProcessRecord.Details(
-                    phase, manifest.source(), sizes.get(), WatchMark.NONE, PidFile.Launch.UNKNOWN);
+                    phase,
+                    manifest.source(),
+                    sizes.apply(manifest),
+                    WatchMark.NONE,
+                    PidFile.Launch.UNKNOWN,
+                    null,
+                    false);
         }
         return new UnitProcess(record, details, manifest, actions, now);
     }
@@ -93,22 +114,39 @@ final class UnitProcesses {
         return Optional.ofNullable(replacement);
     }
 
-    boolean isReplacing(UnitProcess process) {
-        return replacement != null && replacement.old() == process;
+    /** Whether a memory error of this process is being dealt with. */
+    boolean isHealing(UnitProcess process) {
+        return replacement != null
+                && replacement.old() == process
+                && replacement.incident().isPresent();
+    }
+
+    /** The manifest that a new process gets. */
+    Manifest nextManifest() {
+        return replacement().flatMap(Replacement::target).orElse(manifests.inForce());
     }
 
     long nextStart() {
         return lastStart + 1;
     }
 
-    /** Starts the current process again, with the same instance id and ports. */
-    void start(long number, Instant now) {
-        current = launch(number, current.slot(), current.ports(), now);
+    /**
+     * Starts the current process again, with the same log and ports.
+     *
+     * @param isSuccessor whether it continues the registration of the last one
+     */
+    void start(long number, boolean isSuccessor, Instant now) {
+        UnitProcess last = current;
+        current = launch(number, last.slot(), last.ports(), now);
+        if (isSuccessor) {
+            current.inheritClaim(last);
+        }
     }
 
     private UnitProcess launch(long number, int slot, Map<String, Integer> ports, Instant now) {
         lastStart = Math.max(lastStart, number);
-        UnitProcess process = restore(new ProcessRecord(number, slot, null, ports, "", null), Phase.STARTING, now);
+        UnitProcess process =
+                restore(new ProcessRecord(number, slot, null, ports, "", null), nextManifest(), Phase.STARTING, now);
         process.order(Step.START);
         return process;
     }
@@ -127,9 +165,9 @@ final class UnitProcesses {
 
     private void advance(Replacement running, Instant now) {
         UnitProcess old = running.old();
-        // The manifest may have changed since the previous keeper began the replacement.
-        if (!running.overlaps()
-                || (successor == null && Overlap.obstacle(manifest).isPresent())) {
+        if (running.target().isPresent() && !running.overlaps()) {
+            old.retireWhenUnlisted(now);
+        } else if (!running.overlaps() || (successor == null && running.target().isEmpty() && !mayStillOverlap())) {
             old.retire(now);
         } else if (running.isDue(now) && (old.isServing() || old.phase() == Phase.HUNG)) {
             if (successor == null) {
@@ -137,44 +175,55 @@ final class UnitProcesses {
                 next.standBy();
                 successor = next;
             } else if (successor.isStandby() && successor.phase() == Phase.READY) {
-                running.awaitRegistry();
-                successor.order(Step.SWITCH);
+                successor.takeOver(old);
+                old.retireWhenUnlisted(now);
             }
         }
+        running.incident().ifPresent(incident -> diagnose(running, incident, now));
+    }
+
+    /** The keeper may have loaded another manifest since the memory error. */
+    private boolean mayStillOverlap() {
+        return Overlap.obstacle(manifests.inForce()).isEmpty() && manifests.isPrepared();
+    }
+
+    private void diagnose(Replacement running, MemoryIncident incident, Instant now) {
+        UnitProcess old = running.old();
         if (running.beginDiagnosis(now)) {
-            actions.accept(new Action.Diagnose(running));
+            actions.accept(new Action.Diagnose(running, incident));
         }
         running.diagnosis().ifPresent(diagnosis -> {
             old.release();
             if (old.phase() == Phase.DOWN && current.isServing()) {
-                finish(incident -> incident.succeeded(old, current, diagnosis));
+                actions.accept(incident.succeeded(old, current, diagnosis));
+                finish();
             }
         });
     }
 
-    /** The registry has answered a switch. One that is not known to be applied is repeated. */
-    void switched(UnitProcess process, boolean applied, Instant now) {
-        if (process == successor && replacement != null) {
-            replacement.retrySoon(now);
-        }
-        if (process != successor || process.phase() != Phase.READY) {
-            // The batch may have overtaken later decisions.
-            all().forEach(UnitProcess::publish);
-        } else if (applied) {
-            process.takeOver();
-            current.retire(now);
-        }
-    }
-
     /** Applies the result of a readiness probe. Returns whether the phase has changed. */
     boolean probed(UnitProcess process, boolean ready, Instant now) {
-        boolean changed = process.probed(ready, now);
-        if (changed && !ready && process == successor && replacement != null && current.serveAgain(now)) {
-            // Undoes a switch, also one with an unknown outcome. The next one follows when the successor has recovered.
-            process.standBy();
-            current.publish();
+        Replacement running = replacement;
+        boolean isSetback = !ready && process == successor && process.phase() == Phase.READY && !process.isStandby();
+        // The next switch follows when the successor has recovered.
+        if (running != null && isSetback && switchBack(now)) {
+            if (running.target().isEmpty()) {
+                running.retrySoon(now);
+            } else if (!running.retryAfterFailure(now)) {
+                abort("the new process failed its readiness probe whenever it got calls", now);
+            }
         }
-        return changed;
+        return process.probed(ready, now);
+    }
+
+    /** Returns whether the old process serves again. */
+    private boolean switchBack(Instant now) {
+        UnitProcess next = successor;
+        boolean serves = current.serveAgain(now);
+        if (next != null && !next.isStandby() && (serves || !next.isActive())) {
+            current.takeOver(next);
+        }
+        return serves;
     }
 
     /** A process that should have served hangs, or has ended. */
@@ -183,17 +232,29 @@ final class UnitProcesses {
         if (running == null || process == running.old()) {
             return;
         }
-        if (process == current) {
+        if (running.target().isPresent()) {
+            abort("the new process failed: " + reason, now);
+        } else if (process == current) {
             fail("the new instance did not last: " + reason);
         } else if (!process.isStandby()) {
-            process.standBy();
             fail("the new instance ended soon after it served; "
-                    + (current.serveAgain(now) ? "the old one serves again" : "the old one is ending") + "; " + reason);
-        } else {
-            current.publish();
-            if (!running.retryAfterFailure(now)) {
-                fail("the new instance ended before it served, " + Replacement.MAX_ATTEMPTS + " times; " + reason);
+                    + (switchBack(now) ? "the old one serves again" : "the old one is ending") + "; " + reason);
+        } else if (!running.retryAfterFailure(now)) {
+            fail("the new instance ended before it served, " + Replacement.MAX_ATTEMPTS + " times; " + reason);
+        }
+    }
+
+    /** Ends the replacement with its new process. The old one serves on, unless it was asked to end. */
+    void abort(String reason, Instant now) {
+        Replacement running = replacement;
+        if (running != null) {
+            if (current == running.old()) {
+                var unused = switchBack(now);
             }
+            all().stream()
+                    .filter(process -> process.start() > running.old().start())
+                    .forEach(process -> process.retireWhenUnlisted(now));
+            fail(reason);
         }
     }
 
@@ -206,29 +267,44 @@ final class UnitProcesses {
         successor = null;
         if (ended == current) {
             current = next;
-            next.takeOver();
+        }
+        if (current.isStandby()) {
+            current.takeOver(ended);
         }
         return true;
     }
 
-    /** Begins the stop procedure of both processes. */
+    /** Begins the stop procedure of both processes, and waits for no registry. */
     void retireAll(Instant now) {
-        boolean overlaps = replacement != null && replacement.overlaps();
-        finish(incident -> overlaps ? incident.interrupted() : incident.failed("stopped by an operator"));
-        all().forEach(process -> process.retire(now));
+        interrupt();
+        for (UnitProcess process : all()) {
+            process.retire(now);
+            process.unlisted(now);
+        }
+    }
+
+    /** Ends the replacement for an operator who stops the unit. */
+    void interrupt() {
+        replacement()
+                .ifPresent(running -> running.incident()
+                        .map(incident ->
+                                running.overlaps() ? incident.interrupted() : incident.failed("stopped by an operator"))
+                        .ifPresent(actions));
+        finish();
     }
 
     /** Ends the replacement, if one runs. */
     void fail(String reason) {
-        finish(incident -> incident.failed(reason));
+        replacement().ifPresent(running -> {
+            running.failed(reason);
+            running.incident().map(incident -> incident.failed(reason)).ifPresent(actions);
+        });
+        finish();
     }
 
-    private void finish(Function<MemoryIncident, Action> outcome) {
-        Replacement finished = replacement;
-        if (finished != null) {
-            replacement = null;
-            finished.old().release();
-            actions.accept(outcome.apply(finished.incident()));
-        }
+    /** Forgets the replacement, whose outcome is reported. */
+    void finish() {
+        replacement().ifPresent(finished -> finished.old().release());
+        replacement = null;
     }
 }

@@ -8,6 +8,7 @@ import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.memory.LaunchCommand;
 import dev.muster.keeper.memory.MemoryWatch;
 import dev.muster.keeper.process.Launcher;
+import dev.muster.keeper.process.ProcessId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,11 +16,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,31 +37,77 @@ final class UnitPrograms {
     private final KeeperContext context;
     private final Map<String, Integer> ports;
     private final Path log;
+    private final Optional<ProcessId> process;
+    private final Optional<ProgramEnvironment> known;
+    private final UnitSecrets secrets;
 
-    UnitPrograms(UnitProcess process, KeeperContext context) {
-        this.manifest = process.manifest();
-        this.context = context;
-        this.ports = process.ports();
-        this.log = context.log(manifest.unit(), process.slot());
+    /** For a running process. */
+    UnitPrograms(UnitProcess process, ProgramEnvironment environment, UnitSecrets secrets, KeeperContext context) {
+        this(
+                process.manifest(),
+                process.ports(),
+                process.slot(),
+                process.id(),
+                Optional.of(environment),
+                secrets,
+                context);
     }
 
-    /** Starts the process itself, with the value of {@link Launcher#MARK_VARIABLE}. */
-    Process start(LaunchCommand command, String marker) throws IOException {
-        List<String> argv = new ArrayList<>(command.argv());
+    /** For a manifest without a process. Each command reads the files of variables, and automatic ports are 0. */
+    UnitPrograms(Manifest manifest, int slot, UnitSecrets secrets, KeeperContext context) {
+        this(
+                manifest,
+                manifest.listing().stream()
+                        .flatMap(listing -> listing.endpoints().stream())
+                        .collect(Collectors.toMap(
+                                Manifest.Address::name,
+                                address -> address.port().orElse(0))),
+                slot,
+                Optional.empty(),
+                Optional.empty(),
+                secrets,
+                context);
+    }
+
+    private UnitPrograms(
+            Manifest manifest,
+            Map<String, Integer> ports,
+            int slot,
+            Optional<ProcessId> process,
+            Optional<ProgramEnvironment> known,
+            UnitSecrets secrets,
+            KeeperContext context) {
+        this.manifest = manifest;
+        this.context = context;
+        this.ports = ports;
+        this.log = context.log(manifest.unit(), slot);
+        this.process = process;
+        this.known = known;
+        this.secrets = secrets;
+    }
+
+    /** Starts the process itself, with its grown sizes and the value of {@link Launcher#MARK_VARIABLE}. */
+    Process start(UnaryOperator<LaunchCommand> withSizes, String marker) throws IOException {
+        List<String> argv = new ArrayList<>(manifest.argv());
         if (argv.get(0).endsWith("/java")) {
             argv.addAll(1, MemoryWatch.jvmOptions());
         }
-        return launch(new LaunchCommand(argv, command.environment()), log, marker);
+        return launch(argv, withSizes, log, marker);
     }
 
-    /** Starts the stop command, with the value of {@link Launcher#MARK_VARIABLE}. */
-    Process startStopCommand(String marker) throws IOException {
-        return launch(new LaunchCommand(manifest.stop(), manifest.environment()), log, marker);
+    /** Starts another command of the manifest, with the value of {@link Launcher#MARK_VARIABLE}. */
+    Process startCommand(List<String> argv, String marker) throws IOException {
+        return launch(argv, UnaryOperator.identity(), log, marker);
     }
 
-    /** Runs the reload command, if there is one, and returns its exit code. */
+    /** Sends the reload signal or runs the reload command, if there is one. Returns its exit code. */
     int reloadUnchecked() {
-        return manifest.reload().isEmpty() ? 0 : run(manifest.reload());
+        Optional<String> signal = manifest.signals().reload();
+        if (signal.isEmpty()) {
+            return manifest.reload().isEmpty() ? 0 : run(manifest.reload());
+        }
+        process.ifPresent(id -> context.signals().send(signal.get(), id));
+        return process.isPresent() ? 0 : -1;
     }
 
     /**
@@ -71,7 +120,7 @@ final class UnitPrograms {
 
     private int run(List<String> argv, Path output) {
         try {
-            Process command = launch(new LaunchCommand(argv, manifest.environment()), output, "");
+            Process command = launch(argv, UnaryOperator.identity(), output, "");
             Duration timeout = manifest.grace().compareTo(COMMAND_TIMEOUT) > 0 ? manifest.grace() : COMMAND_TIMEOUT;
             if (command.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 return command.exitValue();
@@ -103,7 +152,10 @@ final class UnitPrograms {
             String output = Files.exists(outputFile) ? Files.readString(outputFile, StandardCharsets.ISO_8859_1) : "";
             Files.writeString(
                     log, output, StandardCharsets.ISO_8859_1, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            String line = output.strip().replaceAll("\\s*\\n\\s*", "; ");
+            String line = secrets.hideIn(
+                            new String(output.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
+                    .strip()
+                    .replaceAll("\\s*\\n\\s*", "; ");
             return new Routes.Check(
                     exitCode, line.length() > MAX_REASON_CHARS ? line.substring(0, MAX_REASON_CHARS) : line);
         } catch (IOException e) {
@@ -114,7 +166,7 @@ final class UnitPrograms {
     /** Runs the check command and then the reload command. The future returns a message about the outcome. */
     CompletableFuture<String> reload() {
         String unit = manifest.unit();
-        if (manifest.reload().isEmpty()) {
+        if (!manifest.canReload()) {
             return CompletableFuture.failedFuture(
                     new IllegalArgumentException(unit + " has no reload command (expected: one with reload)"));
         }
@@ -125,7 +177,7 @@ final class UnitPrograms {
                         throw new IllegalArgumentException("the check of " + unit
                                 + " failed, so it was not reloaded; see its log: " + check.output());
                     }
-                    int exitCode = run(manifest.reload());
+                    int exitCode = reloadUnchecked();
                     if (exitCode != 0) {
                         throw new IllegalArgumentException(
                                 "the reload of " + unit + " ended with " + exitCode + "; see its log");
@@ -135,20 +187,34 @@ final class UnitPrograms {
                 context.workers());
     }
 
-    private Process launch(LaunchCommand command, Path output, String marker) throws IOException {
-        Map<String, String> environment = new HashMap<>();
-        command.environment().forEach((name, value) -> environment.put(name, Template.fill(value, ports)));
-        environment.put("MUSTER_UNIT", manifest.unit());
+    private Process launch(List<String> argv, UnaryOperator<LaunchCommand> change, Path output, String marker)
+            throws IOException {
+        ProgramEnvironment environment =
+                known.isPresent() ? known.get() : secrets.add(ProgramEnvironment.read(manifest));
+        Map<String, String> variables = environment.merge(manifest, ports);
         if (!marker.isEmpty()) {
-            environment.put(Launcher.MARK_VARIABLE, marker);
+            variables.put(Launcher.MARK_VARIABLE, marker);
         }
-        return context.launcher()
-                .start(
-                        command.argv().stream()
-                                .map(argument -> Template.fill(argument, ports))
-                                .toList(),
-                        environment,
-                        manifest.folder(),
-                        output);
+        if (environment.account().isPresent()) {
+            environment.account().get().own(output);
+        }
+        LaunchCommand command = change.apply(new LaunchCommand(fill(argv), variables));
+        List<String> words = new ArrayList<>();
+        if (manifest.signals().stop().isPresent() || manifest.signals().reload().isPresent()) {
+            words.addAll(context.launcher().signalReset());
+        }
+        words.addAll(environment.prefix());
+        words.addAll(command.argv());
+        return context.launcher().start(words, command.environment(), manifest.folder(), output);
+    }
+
+    private List<String> fill(List<String> argv) throws IOException {
+        if (process.isEmpty() && argv.stream().anyMatch(argument -> argument.contains(Template.PID))) {
+            throw new IOException("no process is known for " + Template.PID);
+        }
+        String pid = process.map(id -> Long.toString(id.pid())).orElse("");
+        return argv.stream()
+                .map(argument -> Template.fill(argument.replace(Template.PID, pid), ports))
+                .toList();
     }
 }

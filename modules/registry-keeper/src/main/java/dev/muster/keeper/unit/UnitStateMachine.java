@@ -3,6 +3,7 @@ package dev.muster.keeper.unit;
 
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.RunningManifest;
 import dev.muster.keeper.memory.MemoryOption;
 import dev.muster.keeper.memory.Observation;
 import dev.muster.keeper.process.Exit;
@@ -16,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All decisions about one unit. It receives events and collects actions; {@link #tick} has to follow each event. {@link
- * UnitProcesses} owns the processes, {@link RestartPolicy} says when to start one, and {@link MemoryHealing} when to
- * replace one. The caller supplies time and randomness, so tests can simulate long histories. No I/O; not thread-safe.
+ * UnitProcesses} owns the processes, {@link RestartPolicy} says when to start one, and {@link MemoryHealing} and
+ * {@link Deployments} when to replace one.
+ * The caller supplies time and randomness, so tests can simulate long histories. No I/O; not thread-safe.
  */
 final class UnitStateMachine {
     /** How {@code muster server} ends if its data is damaged, it was removed, or a standby site has taken over. */
@@ -30,13 +32,20 @@ final class UnitStateMachine {
     private final List<Action> actions = new ArrayList<>();
     private final RestartPolicy restarts;
     private final MemoryHealing memory;
+    private final UnitManifests manifests;
     private final UnitProcesses processes;
+    private final Deployments deployments;
+    private final StartConditions conditions;
+    private final boolean hasSecondId;
 
     /** Processes with a lower start number are adopted. */
     private final long firstOwnStart;
 
     private boolean wanted;
     private Instant pausedUntil;
+
+    /** Whether the host shuts down. That is not stored, so the next keeper starts the unit. */
+    private boolean isSuspended;
 
     /** Whether this keeper has started or adopted the unit. From then on, starts do not wait for dependencies. */
     private boolean hasRun;
@@ -47,9 +56,20 @@ final class UnitStateMachine {
     /** Continues from the unit's file. The caller reports each stored process as {@link #adopted} or {@link #vanished}. */
     UnitStateMachine(Manifest manifest, UnitFile.Content stored, HostFacts host, Instant now) {
         boot = host.boot();
-        restarts = new RestartPolicy(manifest, stored.memo(), host, actions::add, now);
-        memory = new MemoryHealing(manifest, stored.memory(), host, actions::add, now);
-        processes = new UnitProcesses(manifest, stored, memory.grown()::sizes, actions::add, now);
+        hasSecondId = stored.hasSecondId();
+        Optional<Manifest> target = stored.deployment()
+                .map(deployment -> RunningManifest.stored(manifest.unit(), deployment.target())
+                        .orElse(manifest));
+        UnitFile.Lifecycle lifecycle = stored.lifecycle();
+        manifests = new UnitManifests(manifest, lifecycle == null ? null : lifecycle.manifests(), target.isPresent());
+        restarts = new RestartPolicy(manifests::inForce, stored.memo(), host, actions::add, now);
+        memory = new MemoryHealing(manifests::inForce, stored.memory(), host, actions::add, now);
+        processes = new UnitProcesses(manifests, stored, target, memory.grown()::sizesFor, actions::add, now);
+        deployments = new Deployments(manifests, processes, restarts, memory, actions::add);
+        if (target.isPresent()) {
+            deployments.resume(stored.deployment().orElseThrow(), target.get());
+        }
+        conditions = new StartConditions(manifests, processes, restarts, deployments);
         firstOwnStart = processes.nextStart();
         wanted = stored.memo().wanted();
         pausedUntil = Instant.ofEpochMilli(stored.memo().pausedUntil());
@@ -76,7 +96,12 @@ final class UnitStateMachine {
                 memory.toRecord(first.error().mark().counts()),
                 record.details(),
                 processes.replacement().map(Replacement::toRecord).orElse(null),
-                incidents);
+                incidents,
+                new UnitFile.Lifecycle(
+                        manifests.toRecord(),
+                        deployments.running().map(Deployment::toRecord).orElse(null),
+                        hasSecondId,
+                        deployments.isRemoved()));
     }
 
     /** The state for operators. */
@@ -110,6 +135,35 @@ final class UnitStateMachine {
         return processes.all();
     }
 
+    UnitManifests manifests() {
+        return manifests;
+    }
+
+    Deployments deployments() {
+        return deployments;
+    }
+
+    StartConditions conditions() {
+        return conditions;
+    }
+
+    /** The manifest of the serving process, or else of the next one. */
+    Manifest activeManifest() {
+        return serving().phase() == Phase.DOWN
+                ? processes.nextManifest()
+                : serving().manifest();
+    }
+
+    /** See {@link UnitFile.Content#hasSecondId}. */
+    boolean hasSecondId() {
+        return hasSecondId;
+    }
+
+    /** Whether this keeper starts the unit if it has no process. */
+    boolean shouldRun() {
+        return wanted && !isSuspended && !deployments.isRemoved();
+    }
+
     /** The grown sizes for the next start. */
     Map<MemoryOption, Long> grownSizes() {
         return memory.grown().sizes();
@@ -138,6 +192,10 @@ final class UnitStateMachine {
         UnitProcess current = processes.current();
         memory.tick(now);
         restarts.tick(current, now);
+        if (!paused) {
+            restarts.reportIfStuck(current, now);
+        }
+        deployments.tick(now);
         if (!paused && current.isServing() && processes.replacement().isEmpty()) {
             heal(current, now);
         } else if (!paused
@@ -146,12 +204,25 @@ final class UnitStateMachine {
             failed(current, "a memory error during the start", now);
         }
         processes.tick(now);
-        if (current.phase() == Phase.DOWN && restarts.needsOperator()) {
+        deployments.tick(now);
+        if (!shouldRun()) {
+            conditions.cancelPreparation();
+        } else if (current.phase() == Phase.DOWN) {
+            startIfDue((hasRun || mayStart) && restarts.isDue(paused, now), now);
+        }
+    }
+
+    private void startIfDue(boolean isDue, Instant now) {
+        boolean isDeploying = deployments.isChangingProcesses();
+        if (restarts.needsOperator() && !isDeploying) {
             processes.fail("given up; the next start gets the new size");
-        } else if (current.phase() == Phase.DOWN && wanted && (hasRun || mayStart) && restarts.isDue(paused, now)) {
+        } else if (conditions.areMet(isDue, now)) {
             hasRun = true;
             restarts.starting(processes.nextStart());
-            processes.start(processes.nextStart(), now);
+            boolean isSuccessor = isDeploying
+                    || (processes.replacement().isPresent()
+                            && processes.current().failure().isEmpty());
+            processes.start(processes.nextStart(), isSuccessor, now);
         }
     }
 
@@ -200,7 +271,7 @@ final class UnitStateMachine {
     /** What the watch of a JVM has found. The last observation precedes {@link #hung} and {@link #exited}. */
     void observed(UnitProcess process, Observation observation, Instant now) {
         process.observed(observation, now);
-        if (processes.isReplacing(process)) {
+        if (processes.isHealing(process)) {
             var unused = process.error().take();
         } else if (observation.sizesRefused() && !process.sizes().isEmpty()) {
             memory.grown().clear();
@@ -243,11 +314,6 @@ final class UnitStateMachine {
         }
     }
 
-    /** See {@link UnitProcesses#switched}. */
-    void switched(UnitProcess process, boolean applied, Instant now) {
-        processes.switched(process, applied, now);
-    }
-
     /** The process has ended, and so have those that it has left behind. */
     void exited(UnitProcess process, Exit exit, Instant now) {
         boolean refusesData = process.isActive() && process.manifest().isRegistryNode() && exit.equals(DATA_REFUSED);
@@ -286,8 +352,11 @@ final class UnitStateMachine {
         if (processes.remove(process)) {
             return Optional.empty();
         }
-        if (process == missized) {
-            processes.start(process.start(), now);
+        if (process == missized && shouldRun() && process.manifest().equals(processes.nextManifest())) {
+            processes.start(process.start(), true, now);
+        } else if (deployments.isTrying(process)) {
+            restarts.abandon("replaced by a deployment");
+            return Optional.empty();
         } else if (process.failure().isEmpty()) {
             restarts.abandon("stopped after a memory error");
         }
@@ -296,7 +365,7 @@ final class UnitStateMachine {
 
     private void failed(UnitProcess process, String reason, Instant now) {
         processes.failed(process, reason + process.error().note(), now);
-        if (process == processes.current() && processes.replacement().isEmpty()) {
+        if (process == processes.current() && processes.replacement().isEmpty() && !deployments.isTrying(process)) {
             process.error().reconsider(now);
             heal(process, now);
         }
@@ -305,15 +374,15 @@ final class UnitStateMachine {
     private void heal(UnitProcess process, Instant now) {
         process.error()
                 .take()
-                .filter(error -> process.isServing() || !error.early())
+                .filter(error -> shouldRun() && (process.isServing() || !error.early()))
                 .ifPresent(error -> memory.decide(process, error, now)
                         .ifPresentOrElse(processes::begin, () -> process.error().refused(error)));
     }
 
     private void scheduleRestart(String reason, Instant now) {
         restarts.abandon(reason);
-        if (wanted) {
-            restarts.schedule(reason, processes.nextStart(), now);
+        if (shouldRun()) {
+            restarts.schedule(reason, processes.nextStart(), processes.current().wasReady(), now);
         }
     }
 
@@ -335,7 +404,29 @@ final class UnitStateMachine {
         missized = null;
         restarts.reset(now);
         restarts.abandon("stopped by an operator");
+        deployments.interrupt("stopped by an operator");
         processes.retireAll(now);
+    }
+
+    /** Starts no process any more, and drains a listed one. The processes run until {@link #halt}. */
+    void suspend(Instant now) {
+        isSuspended = true;
+        restarts.abandon("the keeper shuts down");
+        deployments.interrupt("the keeper shuts down");
+        if (serving().manifest().listing().isPresent()
+                || processes.replacement().isPresent()) {
+            processes.retireAll(now);
+            processes.all().stream()
+                    .filter(process -> process.phase() == Phase.DRAINING)
+                    .forEach(process -> process.keepUntil(Instant.MAX));
+        }
+    }
+
+    /** Stops a suspended unit. */
+    void halt(Instant now) {
+        processes.retireAll(now);
+        processes.all().forEach(UnitProcess::release);
+        serving().publish();
     }
 
     /** Stops the unit, and starts it with a new restart budget. */

@@ -66,7 +66,8 @@ final class DiagnosticsTest {
                     Optional.of(child.log()),
                     Optional.of(newLog),
                     Map.of("manifest.txt", "argv: [java]\n"),
-                    Map.of("kind", "HEAP"));
+                    Map.of("kind", "HEAP"),
+                    List.of());
             List<Part> parts = diagnostics.collect(folder, target, PLENTY);
             assertThat(parts)
                     .allSatisfy(part -> assertThat(part)
@@ -266,7 +267,7 @@ final class DiagnosticsTest {
     }
 
     private static DiagnosedProcess target(long pid, JvmConsole console, Optional<Path> log) {
-        return new DiagnosedProcess(pid, console, true, log, Optional.empty(), Map.of(), Map.of());
+        return new DiagnosedProcess(pid, console, true, log, Optional.empty(), Map.of(), Map.of(), List.of());
     }
 
     private static Map<String, Outcome> outcomes(List<Part> parts) {

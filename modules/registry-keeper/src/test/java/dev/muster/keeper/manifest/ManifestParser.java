@@ -5,6 +5,7 @@ import dev.muster.config.TextFile;
 import dev.muster.config.UnreadableFileException;
 import dev.muster.config.document.Problems;
 import dev.muster.support.fuzz.Parser;
+import java.io.IOException;
 
 /** Gives other tests access to {@link ManifestReader}, on a host where each file is as it should be. */
 public final class ManifestParser {
@@ -19,6 +20,7 @@ public final class ManifestParser {
                                         TextFile.decode(bytes),
                                         HostFiles.ASSUMED,
                                         new Problems("unit.yaml"))
+                                .get(0)
                                 .hasProcess())
                 .upTo(Parser.YAML_BYTES)
                 .refusingWith(UnreadableFileException.class)
@@ -28,6 +30,10 @@ public final class ManifestParser {
                         environment: {A: "${host}"}
                         folder: "/srv"
                         after: [db]
+                        copies: 2
+                        before: [/bin/migrate]
+                        environment-file: "/etc/${copy}"
+                        stop: SIGINT
                         register:
                           service: orders
                           weight: 5
@@ -52,11 +58,21 @@ public final class ManifestParser {
                 .findings("argv: [\"\\0\"]");
     }
 
+    public static Parser ofVariables() {
+        return Parser.ofBytes(
+                        "environment file",
+                        bytes -> !EnvironmentFile.parse(TextFile.decode(bytes)).isEmpty())
+                .upTo(Parser.YAML_BYTES)
+                .refusingWith(IOException.class)
+                .samples("# note\nexport A=b \\\n c # note\r\nB=\"c\\n\nd\"\nC='it'\\''s'\n");
+    }
+
     /** Reads the manifest of the unit {@code orders}. */
     public static Manifest parse(String... lines) {
         try {
             return ManifestReader.read(
-                    "orders", "h", String.join("\n", lines), HostFiles.ASSUMED, new Problems("orders.yaml"));
+                            "orders", "h", String.join("\n", lines), HostFiles.ASSUMED, new Problems("orders.yaml"))
+                    .get(0);
         } catch (ManifestException e) {
             throw new AssertionError(e);
         }

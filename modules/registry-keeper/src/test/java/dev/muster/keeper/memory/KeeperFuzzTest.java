@@ -72,6 +72,7 @@ final class KeeperFuzzTest implements FuzzTarget {
                         .upTo(OUTPUT_BYTES)
                         .samples("   1:   32606   26343280  [[B (java.base@17)\n   2:  1  40  a.SoftEntry\n"),
                 ManifestParser.create(),
+                ManifestParser.ofVariables(),
                 TemplateParser.create());
     }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +67,7 @@ final class WatchedScript implements AutoCloseable {
     /** Stores a bundle, and returns the largest classes. */
     String storeBundle() {
         return watch.storeBundle(
-                new MemoryErrorBundle("a", "m1", Optional.empty(), "argv", Map.of()),
+                new MemoryErrorBundle("a", "m1", Optional.empty(), "argv", Map.of(), List.of()),
                 IncidentArchive.open(folder.resolve("bundles"), ArchiveBounds.DEFAULT, InstantSource.system()));
     }
 

@@ -6,7 +6,6 @@ import static dev.muster.keeper.memory.MemoryErrorKind.STACK;
 import static dev.muster.keeper.unit.SimulatedHost.OVERLAP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.memory.JvmFacts;
 import dev.muster.keeper.memory.MemoryErrorKind;
 import dev.muster.keeper.memory.MemoryOption;
@@ -15,15 +14,12 @@ import dev.muster.keeper.memory.SizeOptions;
 import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.Action.Step;
-import dev.muster.reserved.IncidentType;
 import dev.muster.support.Seeds;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,10 +40,7 @@ final class ReplacementTest {
         host.steps.clear();
         heal(HEAP);
 
-        assertThat(host.steps)
-                .containsSubsequence(
-                        Step.START, Step.LIST_DOWN, Step.SWITCH, Step.LIST_UP, Step.LIST_DRAINING, Step.STOP)
-                .doesNotContain(Step.KILL);
+        assertThat(host.steps).containsExactly(Step.START, Step.LIST_UP, Step.STOP);
         assertHealed();
         assertThat(host.memoryIncidents().get(1)).endsWith("largest classes");
     }
@@ -62,15 +55,15 @@ final class ReplacementTest {
             host.error(serving(), HEAP, false);
             for (int second = 0; second < 20; second++) {
                 host.run(1);
-                assertThat(!overlaps || host.listed.containsValue(Step.LIST_UP)).isTrue();
+                assertThat(!overlaps || host.serves()).isTrue();
             }
-            assertSettled();
+            host.assertSettled();
             assertThat(host.journal).hasSize(2);
             assertThat(host.memoryIncidents().get(1)).startsWith("AFTER OK");
             assertThat(host.bundles).hasSize(1);
             assertThat(heap()).isEqualTo(74);
         } while (host.effectsUntilKill < 0);
-        assertThat(step).isGreaterThan(20);
+        assertThat(step).isGreaterThan(10);
     }
 
     @Test
@@ -88,18 +81,33 @@ final class ReplacementTest {
                 host.act();
                 host.run(random.nextInt(3));
             }
+            host.answer = Publication.DONE;
             host.registryAnswers = true;
             host.effectsUntilKill = -1;
             host.machine.start(host.now);
             host.run(70);
-            assertSettled();
+            host.assertSettled();
+        }
+    }
+
+    private void deploy(Random random) {
+        if (host.machine.shouldRun() && host.machine.deployments().running().isEmpty()) {
+            String version = List.of("v1", "v2", "exits", "stalls").get(random.nextInt(4));
+            host.deploy(
+                    random.nextInt(4) == 0,
+                    SCRIPT,
+                    (random.nextInt(4) == 0 ? FIXED : OVERLAP).replace("orders,", "orders, version: " + version + ","),
+                    random.nextBoolean() ? "before: [/bin/true]" : "",
+                    "start: 6s",
+                    "grace: 2s",
+                    "memory: {restarts: 100}");
         }
     }
 
     private void disturb(Random random) {
         List<UnitProcess> all = host.machine.processes();
         UnitProcess process = all.get(random.nextInt(all.size()));
-        switch (random.nextInt(24)) {
+        switch (random.nextInt(32)) {
             case 0 -> host.machine.stop(host.now);
             case 1 -> host.machine.restart(host.now);
             case 2, 3, 4 -> host.machine.start(host.now);
@@ -115,6 +123,12 @@ final class ReplacementTest {
                 host.startKeeper();
             }
             case 13, 14, 15 -> host.effectsUntilKill = random.nextInt(12);
+            case 16, 17, 18, 19, 20, 21 -> deploy(random);
+            case 22 -> host.machine.deployments().running().ifPresent(running -> running.cancel("cancelled", host.now));
+            case 23 ->
+                host.answer = host.answer.isRefused()
+                        ? Publication.DONE
+                        : new Publication(Publication.State.REFUSED_BY_PROXY, "refused");
             default -> host.error(process, HEAP, random.nextBoolean());
         }
     }
@@ -165,7 +179,7 @@ final class ReplacementTest {
             host.machine.processes().stream().skip(1).forEach(host::exit);
         }
 
-        assertSettled();
+        host.assertSettled();
         assertThat(host.programs).containsOnlyKeys(1L);
         assertThat(host.memoryIncidents().get(1)).contains("FAILED", "3 times; exit 3");
     }
@@ -190,7 +204,7 @@ final class ReplacementTest {
         host.programs.get(2L).age = -20;
         host.machine.readinessProbed(serving(), false, host.now);
         host.run(15);
-        assertThat(host.listed).isEqualTo(Map.of(0, Step.LIST_UP, 1, Step.LIST_DOWN));
+        assertThat(host.listed).isEqualTo(new SimulatedHost.Listed(1, "", Step.LIST_UP));
 
         host.run(30);
         assertHealed();
@@ -344,28 +358,12 @@ final class ReplacementTest {
     }
 
     private void assertHealed() {
-        assertSettled();
+        host.assertSettled();
         assertThat(host.memoryIncidents())
                 .hasSize(2)
                 .last()
                 .asString()
                 .startsWith("AFTER OK: pid 2 serves with -Xmx74m");
         assertThat(host.bundles).hasSize(1);
-    }
-
-    private void assertSettled() {
-        assertThat(host.programs).containsOnlyKeys(serving().start());
-        assertThat(host.listed).containsEntry(serving().slot(), Step.LIST_UP);
-        assertThat(host.journal).doesNotHaveDuplicates().containsAll(host.decided);
-        Set<String> open = new HashSet<>();
-        for (Incident incident : host.journal) {
-            IncidentType type = IncidentType.valueOf(incident.type());
-            if (type.isBefore() || type.isOutcome()) {
-                assertThat(type.isBefore() ? open.add(incident.id()) : open.remove(incident.id()))
-                        .as("%s", incident)
-                        .isTrue();
-            }
-        }
-        assertThat(open).isEmpty();
     }
 }

@@ -17,9 +17,9 @@ import dev.muster.keeper.memory.WatchMark;
 import dev.muster.keeper.process.Exit;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.Action.Step;
+import dev.muster.reserved.IncidentType;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,12 +39,16 @@ final class SimulatedHost {
     private static final Exit CRASH = new Exit(Exit.Cause.EXIT, 3);
     private static final long MEMORY = 16L << 30;
 
-    /** A running process. */
+    record Listed(long start, String version, Step status) {}
+
+    /** A running process. The version "exits" ends before it is ready, "stalls" never gets ready, and "dies" ends soon after. */
     static final class Program {
         List<String> options;
+        String version;
         int age;
         boolean hangs;
         boolean isEnding;
+        boolean hasConnections;
     }
 
     private static final class KeeperKilled extends RuntimeException {
@@ -52,7 +56,14 @@ final class SimulatedHost {
     }
 
     final TreeMap<Long, Program> programs = new TreeMap<>();
-    final Map<Integer, Step> listed = new HashMap<>();
+    /** The instance in the registry, and as the keeper has ordered it last; null for none. */
+    Listed listed;
+
+    private Listed ordered;
+
+    /** The versions whose command before has run. */
+    final List<String> migrations = new ArrayList<>();
+
     final List<Incident> journal = new ArrayList<>();
     final List<Incident> decided = new ArrayList<>();
     final Set<String> bundles = new HashSet<>();
@@ -61,6 +72,7 @@ final class SimulatedHost {
     private final Random random;
     private String file = JSON.toJson(UnitFile.Content.NEW);
     private Manifest manifest;
+
     UnitStateMachine machine;
     Instant now = Instant.ofEpochSecond(1_000);
 
@@ -70,6 +82,7 @@ final class SimulatedHost {
     long availableMemory = MEMORY;
     int effectsUntilKill = -1;
     boolean registryAnswers = true;
+    Publication answer = Publication.DONE;
 
     SimulatedHost(long seed, String... manifest) {
         random = new Random(seed);
@@ -80,6 +93,44 @@ final class SimulatedHost {
     void load(String... lines) {
         manifest = ManifestParser.parse(lines);
         startKeeper();
+    }
+
+    /** Changes the file, and deploys it. */
+    void deploy(boolean isForced, String... lines) {
+        manifest = ManifestParser.parse(lines);
+        var unused = machine.deployments().begin(manifest, new DeploymentOptions(isForced, false, false), now);
+    }
+
+    /** Whether callers reach a process that has the listed version. */
+    boolean serves() {
+        Program program = listed == null ? null : programs.get(listed.start());
+        return program != null
+                && listed.status() == Step.LIST_UP
+                && !program.isEnding
+                && program.version.equals(listed.version());
+    }
+
+    private static String version(Manifest manifest) {
+        return manifest.listing().orElseThrow().version();
+    }
+
+    private void publish() {
+        // Without an answer, a write may be applied all the same.
+        if (registryAnswers || random.nextInt(4) == 0) {
+            listed = ordered;
+        }
+        if (machine.deployments().awaitsPublication()) {
+            machine.deployments().published(registryAnswers ? answer : Publication.AWAITS_REGISTRY, now);
+        }
+    }
+
+    private void migrate(Preparation preparation) {
+        migrations.add(version(preparation.manifest()));
+        if (preparation.manifest().launch().before().contains("/bin/false")) {
+            preparation.failed("exit 1");
+        } else {
+            preparation.succeeded();
+        }
     }
 
     void startKeeper() {
@@ -102,6 +153,8 @@ final class SimulatedHost {
         for (int i = 0; i < seconds; i++) {
             act();
             now = now.plusSeconds(1);
+            publish();
+            machine.conditions().preparation().ifPresent(this::migrate);
             answers.forEach(Runnable::run);
             answers.clear();
             machine.processes().forEach(this::observe);
@@ -130,15 +183,20 @@ final class SimulatedHost {
 
     private void observe(UnitProcess process) {
         Program program = programs.get(process.start());
-        if (program == null || program.isEnding) {
+        if (program == null
+                || program.isEnding
+                || program.age == Map.of("exits", 1, "dies", 3).getOrDefault(program.version, Integer.MIN_VALUE)) {
             exit(process);
             return;
         }
         report(process, List.of());
         machine.timedOut(process, now);
+        if (!program.hasConnections) {
+            process.idle();
+        }
         if (program.hangs) {
             machine.hung(process, "no answer", now);
-        } else if (++program.age >= 3) {
+        } else if (++program.age >= 3 && !program.version.equals("stalls")) {
             machine.readinessProbed(process, true, now);
         }
     }
@@ -205,7 +263,7 @@ final class SimulatedHost {
     private void execute(Action action) {
         if (action instanceof Action.Diagnose diagnose) {
             answers.add(() -> {
-                bundles.add(diagnose.replacement().incident().name());
+                bundles.add(diagnose.incident().name());
                 diagnose.replacement().diagnosed("largest classes");
             });
         } else if (action instanceof Action.OnProcess order) {
@@ -214,9 +272,9 @@ final class SimulatedHost {
             steps.add(order.step());
             switch (order.step()) {
                 case START -> start(process);
-                case LIST_UP, LIST_DOWN, LIST_DRAINING -> listed.put(process.slot(), order.step());
-                case DEREGISTER -> listed.remove(process.slot());
-                case SWITCH -> switchTo(process);
+                case LIST_UP, LIST_DOWN, LIST_DRAINING ->
+                    order(new Listed(process.start(), version(process.manifest()), order.step()));
+                case DEREGISTER -> order(null);
                 case STOP -> program.isEnding |= !program.hangs;
                 case KILL, DUMP_AND_KILL -> program.isEnding = true;
             }
@@ -226,9 +284,10 @@ final class SimulatedHost {
     private void start(UnitProcess process) {
         assertThat(machine.summary().wanted()).isTrue();
         assertThat(programs)
-                .hasSizeLessThan(Overlap.obstacle(manifest).isPresent() ? 1 : 2)
+                .hasSizeLessThan(Overlap.obstacle(process.manifest()).isPresent() ? 1 : 2)
                 .doesNotContainKey(process.start());
         Program program = new Program();
+        program.version = version(process.manifest());
         program.options = Stream.concat(scriptOptions.stream(), process.command().options().words().stream())
                 .toList();
         programs.put(process.start(), program);
@@ -236,17 +295,31 @@ final class SimulatedHost {
         machine.started(process, now);
     }
 
-    /** Without an answer, the batch may be applied all the same. */
-    private void switchTo(UnitProcess process) {
-        boolean known = registryAnswers;
-        if (known || random.nextBoolean()) {
-            listed.put(process.slot(), Step.LIST_UP);
-            listed.replace(1 - process.slot(), Step.LIST_DRAINING);
+    private void order(Listed next) {
+        ordered = next;
+        if (registryAnswers) {
+            listed = next;
         }
-        answers.add(() -> machine.switched(process, known, now));
     }
 
     private static ProcessId id(UnitProcess process) {
         return new ProcessId("boot", process.start(), 0);
+    }
+
+    /** One process serves, and each announced incident has one outcome. */
+    void assertSettled() {
+        assertThat(programs).containsOnlyKeys(machine.serving().start());
+        assertThat(serves()).isTrue();
+        assertThat(journal).doesNotHaveDuplicates().containsAll(decided);
+        Set<String> open = new HashSet<>();
+        for (Incident incident : journal) {
+            IncidentType type = IncidentType.valueOf(incident.type());
+            if (type.isBefore() || type.isOutcome()) {
+                assertThat(type.isBefore() ? open.add(incident.id()) : open.remove(incident.id()))
+                        .as("%s", incident)
+                        .isTrue();
+            }
+        }
+        assertThat(open).isEmpty();
     }
 }

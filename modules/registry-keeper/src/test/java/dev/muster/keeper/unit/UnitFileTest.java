@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class UnitFileTest {
-    private static final UnitFile.Content CONTENT =
-            new UnitFile.Content(UnitRecord.NEW, Map.of("grpc", 21_000), "claim", 1, null, null, null, null, null);
+    private static final UnitFile.Content CONTENT = new UnitFile.Content(
+            UnitRecord.NEW, Map.of("grpc", 21_000), "claim", 1, null, null, null, null, null, null);
 
     @TempDir
     Path folder;

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.config;
+
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Replaces the values of secret variables in a text that a program has written. Values that are too short or too common to be secrets
+ * stay, because they would make any text unreadable. Immutable.
+ */
+public final class HiddenValues {
+    private static final String MASK = "<hidden>";
+    private static final int MIN_CHARS = 4;
+
+    /** A shorter value counts only as a whole word. */
+    private static final int DISTINCTIVE_CHARS = 8;
+
+    private static final Pattern COMMON = Pattern.compile("(?i)true|false|none|null|trace|debug|info|warn|error");
+
+    /** Programs print the parts of a list of options, or the password of a URL, on their own. */
+    private static final List<Pattern> PARTS =
+            List.of(Pattern.compile("=([^\\s&;]+)"), Pattern.compile("://[^:/@]*:([^@/]+)@"));
+
+    private final List<String> values;
+
+    public HiddenValues(Collection<String> secrets) {
+        values = secrets.stream()
+                .flatMap(String::lines)
+                .flatMap(HiddenValues::withParts)
+                .map(String::strip)
+                .filter(value ->
+                        value.length() >= MIN_CHARS && !COMMON.matcher(value).matches())
+                .distinct()
+                .toList();
+    }
+
+    private static Stream<String> withParts(String line) {
+        return Stream.concat(
+                Stream.of(line),
+                PARTS.stream().flatMap(part -> part.matcher(line).results()).map(match -> match.group(1)));
+    }
+
+    /** The text has to consist of whole lines. */
+    public String hideIn(String text) {
+        BitSet hidden = new BitSet();
+        for (String value : values) {
+            for (int start = text.indexOf(value); start >= 0; start = text.indexOf(value, start + 1)) {
+                int end = start + value.length();
+                if (value.length() >= DISTINCTIVE_CHARS || !(isInWord(text, start - 1) || isInWord(text, end))) {
+                    hidden.set(start, end);
+                }
+            }
+        }
+        StringBuilder shown = new StringBuilder();
+        int position = 0;
+        for (int start = hidden.nextSetBit(0); start >= 0; start = hidden.nextSetBit(position)) {
+            shown.append(text, position, start).append(MASK);
+            position = hidden.nextClearBit(start);
+        }
+        return shown.append(text, position, text.length()).toString();
+    }
+
+    private static boolean isInWord(String text, int index) {
+        return index >= 0 && index < text.length() && Character.isLetterOrDigit(text.charAt(index));
+    }
+}

@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper;
+
+import static dev.muster.keeper.control.Messages.flag;
+import static dev.muster.keeper.control.Messages.message;
+import static dev.muster.keeper.control.Messages.number;
+import static dev.muster.keeper.control.Messages.requiredText;
+import static dev.muster.keeper.control.Messages.waitFor;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import dev.muster.config.FileProblem;
+import dev.muster.keeper.manifest.EnvironmentFile;
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.ManifestAdvice;
+import dev.muster.keeper.manifest.Manifests;
+import dev.muster.keeper.manifest.RegistryRules;
+import dev.muster.keeper.process.Account;
+import dev.muster.keeper.rollout.HostUnits;
+import dev.muster.keeper.rollout.Operations;
+import dev.muster.keeper.rollout.Plan;
+import dev.muster.keeper.rollout.PlannedChange;
+import dev.muster.keeper.rollout.Rollout;
+import dev.muster.keeper.rollout.Shutdown;
+import dev.muster.keeper.rollout.Target;
+import dev.muster.keeper.unit.KeeperContext;
+import dev.muster.keeper.unit.Unit;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The commands of the control socket that read the manifests again, or concern all units. Clients poll for the outcome. */
+final class RolloutCommands {
+    private static final Gson JSON = new Gson();
+
+    private final KeeperConfig config;
+    private final HostUnits units;
+    private final Operations operations;
+    private final KeeperContext context;
+
+    RolloutCommands(KeeperConfig config, HostUnits units, Operations operations, KeeperContext context) {
+        this.config = config;
+        this.units = units;
+        this.operations = operations;
+        this.context = context;
+    }
+
+    // ---- on a thread of the socket, because they read files
+
+    JsonObject apply(JsonObject request) {
+        return onLoop(() -> busy(request)).orElseGet(() -> {
+            Manifests defined = read();
+            List<String> problems = new ArrayList<>(defined.problems().values());
+            defined.misnamed().forEach((file, reason) -> problems.add(file + ": " + reason));
+            List<Target> targets = targets(defined.units(), false, problems);
+            return begin(
+                    request,
+                    defined,
+                    targets,
+                    problems,
+                    flag(request, "prune") ? Plan.Removal.ALL : Plan.Removal.SURPLUS_COPIES);
+        });
+    }
+
+    JsonObject replace(JsonObject request) {
+        String name = requiredText(request, "unit");
+        return onLoop(() -> busy(request)).orElseGet(() -> {
+            Manifests defined = read();
+            String file = onLoop(
+                    () -> units.find(name).map(unit -> unit.manifest().name()).orElse(name));
+            List<String> problems = new ArrayList<>(
+                    Stream.ofNullable(defined.problems().get(file)).toList());
+            List<Manifest> named = defined.units().stream()
+                    .filter(manifest ->
+                            manifest.name().equals(name) || manifest.unit().equals(name))
+                    .toList();
+            if (problems.isEmpty() && named.stream().noneMatch(Manifest::hasProcess)) {
+                throw new IllegalArgumentException(
+                        "unit " + name + " (expected: a manifest with argv in " + config.manifests() + ": "
+                                + defined.units().stream()
+                                        .filter(Manifest::hasProcess)
+                                        .map(Manifest::name)
+                                        .distinct()
+                                        .collect(Collectors.joining(", "))
+                                + ")");
+            }
+            boolean isWholeFile =
+                    named.stream().allMatch(manifest -> manifest.name().equals(name));
+            return begin(
+                    request,
+                    defined,
+                    targets(named, true, problems),
+                    problems,
+                    isWholeFile ? Plan.Removal.SURPLUS_COPIES : Plan.Removal.NONE);
+        });
+    }
+
+    private Manifests read() {
+        try {
+            return Manifests.read(config.manifests(), config.host());
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    config.manifests() + ": " + FileProblem.reason(e)
+                            + " (expected: a folder that the keeper can read)",
+                    e);
+        }
+    }
+
+    /** Adds the problems that would otherwise show only when the old process is gone. */
+    private static List<Target> targets(List<Manifest> manifests, boolean isAlwaysReplaced, List<String> problems) {
+        List<Target> targets = new ArrayList<>();
+        for (Manifest manifest : manifests) {
+            String place = " [" + manifest.name() + ".yaml]";
+            RegistryRules.refusal(manifest).ifPresent(refusal -> problems.add(refusal + place));
+            try {
+                if (manifest.launch().user().isPresent()) {
+                    var unused = Account.named(manifest.launch().user().get()).commandPrefix();
+                }
+                targets.add(new Target(
+                        manifest,
+                        EnvironmentFile.digest(
+                                EnvironmentFile.read(manifest.launch().environmentFiles())),
+                        isAlwaysReplaced));
+            } catch (IOException e) {
+                problems.add(e.getMessage() + place);
+            }
+        }
+        return targets;
+    }
+
+    private JsonObject begin(
+            JsonObject request, Manifests defined, List<Target> targets, List<String> problems, Plan.Removal removal) {
+        JsonObject answer = new JsonObject();
+        if (!problems.isEmpty()) {
+            answer.add(
+                    "invalid",
+                    JSON.toJsonTree(
+                            problems.stream().flatMap(String::lines).distinct().toList()));
+            return answer;
+        }
+        return onLoop(() -> busy(request).orElseGet(() -> {
+            Plan plan = Plan.of(units, targets, defined, removal);
+            List<PlannedChange> changes = plan.changes().stream()
+                    .filter(change -> change.verb() != PlannedChange.Verb.KEEP)
+                    .toList();
+            Stream<String> advice = changes.stream()
+                    .flatMap(change -> change.target().stream())
+                    .flatMap(target -> ManifestAdvice.about(target.manifest()).stream());
+            answer.add(
+                    "changes",
+                    JSON.toJsonTree(changes.stream().map(RolloutCommands::json).toList()));
+            answer.add(
+                    "remarks",
+                    JSON.toJsonTree(Stream.concat(plan.remarks().stream(), advice)
+                            .distinct()
+                            .toList()));
+            if (!flag(request, "dryRun")) {
+                answer.addProperty(
+                        "rollout",
+                        operations.add(new Rollout(
+                                units,
+                                defined,
+                                plan,
+                                flag(request, "force"),
+                                context.clock().instant())));
+            }
+            return answer;
+        }));
+    }
+
+    private <T> T onLoop(Supplier<T> task) {
+        return waitFor(CompletableFuture.supplyAsync(task, context.loop()));
+    }
+
+    // ---- on the event loop
+
+    /** The answer with which the client has to ask again. */
+    private Optional<JsonObject> busy(JsonObject request) {
+        operations.checkMayStart();
+        if (!operations.isBusy()) {
+            return Optional.empty();
+        }
+        boolean forces = flag(request, "force") && !flag(request, "dryRun");
+        if (forces) {
+            operations.force();
+        }
+        JsonObject answer = new JsonObject();
+        answer.addProperty("busy", true);
+        answer.addProperty(
+                "state",
+                lowerCase(
+                        !forces && units.all().stream().anyMatch(Rollout::isStalled)
+                                ? Rollout.State.STALLED
+                                : Rollout.State.RUNNING));
+        return Optional.of(answer);
+    }
+
+    JsonObject progress(JsonObject request) {
+        Rollout rollout = operations
+                .find(requiredText(request, "rollout"))
+                .orElseThrow(
+                        () -> new IllegalArgumentException("the keeper was restarted, or has forgotten this command"));
+        JsonObject answer = new JsonObject();
+        answer.addProperty("state", lowerCase(rollout.state()));
+        answer.add(
+                "lines",
+                JSON.toJsonTree(rollout.lines().stream()
+                        .skip(Math.max(0, number(request, "from", 0)))
+                        .toList()));
+        answer.addProperty("failure", rollout.failure().orElse(""));
+        answer.add("log", JSON.toJsonTree(rollout.log()));
+        return answer;
+    }
+
+    JsonObject cancel() {
+        boolean wasBusy = operations.isBusy();
+        operations.cancel();
+        return message(
+                wasBusy
+                        ? "no further unit is changed; the present one returns to its former manifest, unless its new process has taken over"
+                        : "no deployment is running");
+    }
+
+    JsonObject shutDown() {
+        Shutdown shutdown = operations.shutDown();
+        JsonObject answer = new JsonObject();
+        answer.addProperty("done", shutdown.done().isDone());
+        answer.add(
+                "running",
+                JSON.toJsonTree(shutdown.running().stream().map(Unit::unit).toList()));
+        answer.add("unknown", JSON.toJsonTree(units.leftovers()));
+        answer.addProperty(
+                "longestMillis",
+                shutdown.running().stream()
+                        .mapToLong(unit -> unit.maxStopTime().toMillis())
+                        .sum());
+        return answer;
+    }
+
+    private static JsonObject json(PlannedChange change) {
+        JsonObject json = new JsonObject();
+        json.addProperty("unit", change.unit());
+        json.addProperty("action", lowerCase(change.verb()));
+        json.addProperty("way", change.way());
+        json.add("differences", JSON.toJsonTree(change.differences()));
+        return json;
+    }
+
+    private static String lowerCase(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+}

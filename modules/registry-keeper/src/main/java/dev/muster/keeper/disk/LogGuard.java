@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.disk;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Repairs two accidents of the logs of running processes. A script that writes to {@code /dev/stderr} truncates its log, so the guard
+ * remembers the last lines and appends them to {@code NAME.log.1}. A deleted log still gets the output, so the guard keeps a second link
+ * and restores the name. Thread-safe.
+ */
+public final class LogGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(LogGuard.class);
+    private static final int TAIL_BYTES = 16 << 10;
+
+    /** The last bytes of a log, one character for each. */
+    private record Tail(long end, long modifiedMillis, String bytes) {
+        static final Tail NONE = new Tail(0, 0, "");
+    }
+
+    private final Path links;
+    private final long rotatedBytes;
+    private final Map<Path, Tail> tails = new HashMap<>();
+
+    /** {@code links} is a folder in the file system of the logs. A log above {@code rotatedBytes} shrinks by its rotation. */
+    public LogGuard(Path links, long rotatedBytes) {
+        this.links = links;
+        this.rotatedBytes = rotatedBytes;
+    }
+
+    /** Checks a log now, before a program gets it, and in each later round. */
+    public synchronized void guard(Path log) {
+        tails.put(log, check(log, tails.getOrDefault(log, Tail.NONE)));
+    }
+
+    /** Leaves a log alone to which no process writes any more. */
+    public synchronized void release(Path log) {
+        if (tails.containsKey(log)) {
+            guard(log);
+            tails.remove(log);
+            var unused = link(log).toFile().delete();
+        }
+    }
+
+    public synchronized void checkAll() {
+        tails.replaceAll(this::check);
+    }
+
+    private Tail check(Path log, Tail known) {
+        keepName(log);
+        long modified = log.toFile().lastModified();
+        if (modified == known.modifiedMillis() && log.toFile().length() == known.end()) {
+            return known;
+        }
+        try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
+            long end = file.length();
+            if (known.end() <= rotatedBytes
+                    && (end < known.end() || !bytesBefore(known.end(), file).equals(known.bytes()))) {
+                save(log, known);
+            }
+            return new Tail(end, modified, bytesBefore(end, file));
+        } catch (IOException e) {
+            LOG.debug("cannot check {}", log, e);
+            return known;
+        }
+    }
+
+    private void save(Path log, Tail erased) throws IOException {
+        Path older = log.resolveSibling(log.getFileName() + ".1");
+        Files.writeString(
+                older,
+                erased.bytes(),
+                StandardCharsets.ISO_8859_1,
+                StandardOpenOption.CREATE,
+                older.toFile().length() < 2 * rotatedBytes
+                        ? StandardOpenOption.APPEND
+                        : StandardOpenOption.TRUNCATE_EXISTING);
+    }
+
+    private void keepName(Path log) {
+        Path link = link(log);
+        try {
+            if (Files.exists(log)) {
+                if (!Files.exists(link) || !Files.isSameFile(link, log)) {
+                    Files.deleteIfExists(link);
+                    Files.createLink(link, log);
+                }
+            } else if (Files.exists(link)
+                    && Files.getAttribute(link, "unix:nlink").equals(1)) {
+                Files.createLink(log, link);
+                LOG.warn("restored the deleted log {}, because a process writes to it", log);
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot link {}", log, e);
+        }
+    }
+
+    private Path link(Path log) {
+        return links.resolve(String.valueOf(log.getFileName()));
+    }
+
+    private static String bytesBefore(long end, RandomAccessFile file) throws IOException {
+        byte[] bytes = new byte[(int) Math.min(end, TAIL_BYTES)];
+        file.seek(end - bytes.length);
+        file.readFully(bytes);
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.manifest;
+
+import dev.muster.config.document.Section;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Parses the commands of a manifest, and the keys that say how they are started. Not thread-safe. */
+final class CommandReader {
+    private static final List<String> SIGNALS = List.of("TERM", "INT", "QUIT", "HUP", "USR1", "USR2", "WINCH", "KILL");
+    private static final String ENVIRONMENT_FILE = "environment-file";
+
+    private final HostFiles files;
+    private final Set<String> ports;
+
+    /** {@code ports} has the names of the endpoints by the time of the first call. */
+    CommandReader(HostFiles files, Set<String> ports) {
+        this.files = files;
+        this.ports = ports;
+    }
+
+    List<String> argv(Section section, String key) {
+        List<String> argv = program(section, key);
+        argv.forEach(argument -> checkVariables(section, key, argument));
+        return argv;
+    }
+
+    /** A command that acts on the running process; empty if the key is missing or names a signal. */
+    List<String> control(Section top, String key) {
+        List<String> argv = top.isText(key) ? List.of() : program(top, key);
+        argv.forEach(argument -> checkVariables(top, key, argument.replace(Template.PID, "")));
+        return argv;
+    }
+
+    static Optional<String> signal(Section top, String key) {
+        return top.isText(key) ? top.find(key, CommandReader::signalName) : Optional.empty();
+    }
+
+    private static String signalName(String text) {
+        String name = text.toUpperCase(Locale.ROOT).replaceFirst("^SIG", "");
+        if (!SIGNALS.contains(name)) {
+            throw new IllegalArgumentException(
+                    "[/path/to/program, argument], or one of SIG" + String.join(", SIG", SIGNALS));
+        }
+        return name;
+    }
+
+    Map<String, String> environment(Section top) {
+        Map<String, String> environment = top.map("environment");
+        environment.forEach((name, value) -> {
+            if (name.isEmpty() || name.contains("=")) {
+                top.addProblem("environment", "name " + name + " (expected: a name without '=')");
+            }
+            checkVariables(top, "environment", value);
+        });
+        return Map.copyOf(environment);
+    }
+
+    Manifest.Launch launch(Section top) {
+        Optional<String> user = top.find("user", NameRules::nonEmpty);
+        user.filter(name -> !files.isUser(name))
+                .ifPresent(name -> top.addProblem("user", name + " (expected: a user of this host)"));
+        List<String> before = program(top, "before");
+        before.stream()
+                .flatMap(argument -> Template.unknown(argument, Set.of()).stream())
+                .forEach(variable -> top.addProblem(
+                        "before", variable + " (expected: no variable, because no process has ports yet)"));
+        return new Manifest.Launch(user, environmentFiles(top), before);
+    }
+
+    private List<Path> environmentFiles(Section top) {
+        List<Path> paths = new ArrayList<>();
+        for (String name : top.isText(ENVIRONMENT_FILE)
+                ? List.of(top.required(ENVIRONMENT_FILE, Function.identity()))
+                : top.list(ENVIRONMENT_FILE)) {
+            try {
+                paths.add(NameRules.absolute(name));
+            } catch (IllegalArgumentException e) {
+                top.addProblem(ENVIRONMENT_FILE, name + " (expected: an absolute path)");
+            }
+        }
+        paths.forEach(
+                path -> files.variablesProblem(path).ifPresent(problem -> top.addProblem(ENVIRONMENT_FILE, problem)));
+        return List.copyOf(paths);
+    }
+
+    private List<String> program(Section section, String key) {
+        List<String> argv = section.list(key);
+        if (!argv.isEmpty() && !isProgram(argv.get(0))) {
+            section.addProblem(key, argv.get(0) + " (expected: the absolute path of a program that can be executed)");
+        }
+        return argv;
+    }
+
+    private boolean isProgram(String text) {
+        try {
+            return files.isProgram(NameRules.absolute(text));
+        } catch (IllegalArgumentException noAbsolutePath) {
+            return false;
+        }
+    }
+
+    void checkVariables(Section section, String key, String text) {
+        Template.unknown(text, ports)
+                .ifPresent(unknown -> section.addProblem(
+                        key, unknown + " (expected: ${port.NAME} of an endpoint; endpoints here: " + ports + ")"));
+    }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.manifest;
+
+import dev.muster.config.TextFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads files of variables in the syntax that systemd, shells and dotenv libraries share. Nothing is expanded or executed, and no error
+ * quotes the file. Not thread-safe.
+ */
+public final class EnvironmentFile {
+    private static final long MAX_BYTES = 256 << 10;
+    private static final Pattern EMPTY_LINE = Pattern.compile("\\h*+(?:[#;][^\\n]*+)?\\n");
+    private static final Pattern NAME = Pattern.compile("\\h*+(?:export\\h++)?([A-Za-z_][A-Za-z0-9_.-]*+)\\h*+=");
+    private static final Pattern OPENING_QUOTE = Pattern.compile("\\h*+([\"'])");
+    private static final Pattern REST_OF_LINE = Pattern.compile("([^\\n]*+)\\n");
+    private static final Pattern COMMENT = Pattern.compile("\\h#");
+
+    /** How a shell puts an apostrophe between single quotes, without the first character. */
+    private static final Pattern APOSTROPHE = Pattern.compile("\\\\''|\"'\"'");
+
+    private final String text;
+    private int position;
+
+    private EnvironmentFile(String content) {
+        text = content.replace("\r\n", "\n").replace('\r', '\n') + "\n";
+    }
+
+    /**
+     * Returns the variables of all files. The last value of a name counts.
+     *
+     * @throws IOException with a message for the operator
+     */
+    public static Map<String, String> read(List<Path> files) throws IOException {
+        Map<String, String> variables = new TreeMap<>();
+        for (Path file : files) {
+            // A variable such as LD_PRELOAD decides what the keeper executes.
+            Optional<String> distrust = FilePermissionCheck.problem(file);
+            if (distrust.isPresent()) {
+                throw new IOException(distrust.get());
+            }
+            if (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES) {
+                throw new IOException(file + " (expected: a regular file of up to " + MAX_BYTES + " bytes)");
+            }
+            try {
+                variables.putAll(parse(TextFile.read(file)));
+            } catch (IOException e) {
+                throw new IOException(file + ": " + e.getMessage(), e);
+            }
+        }
+        return variables;
+    }
+
+    /** A text that changes with the variables, and does not contain them; empty for none. */
+    public static String digest(Map<String, String> variables) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            new TreeMap<>(variables)
+                    .forEach((name, value) ->
+                            digest.update((name + "=" + value + "\0").getBytes(StandardCharsets.UTF_8)));
+            return variables.isEmpty() ? "" : HexFormat.of().formatHex(digest.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("each JDK has SHA-256", e);
+        }
+    }
+
+    static Map<String, String> parse(String content) throws IOException {
+        return new EnvironmentFile(content).variables();
+    }
+
+    private Map<String, String> variables() throws IOException {
+        Map<String, String> variables = new TreeMap<>();
+        while (position < text.length()) {
+            if (take(EMPTY_LINE).isEmpty()) {
+                String name = take(NAME)
+                        .orElseThrow(() -> problem("no variable (expected: NAME=value, or a comment after #)"));
+                Optional<String> quote = take(OPENING_QUOTE);
+                variables.put(name, quote.isPresent() ? quoted(quote.get().charAt(0)) : unquoted());
+            }
+        }
+        return variables;
+    }
+
+    private String unquoted() {
+        StringBuilder value = new StringBuilder();
+        while (true) {
+            String line = COMMENT.split(take(REST_OF_LINE).orElse(""), 2)[0];
+            if (!line.endsWith("\\")) {
+                return value.append(line).toString().strip();
+            }
+            value.append(line, 0, line.length() - 1);
+        }
+    }
+
+    private String quoted(char quote) throws IOException {
+        int opening = position;
+        StringBuilder value = new StringBuilder();
+        while (position < text.length()) {
+            char next = text.charAt(position++);
+            if (next == '\\' && quote == '"') {
+                value.append(unescape(text.charAt(position++)));
+            } else if (next != quote || (quote == '\'' && take(APOSTROPHE).isPresent())) {
+                value.append(next);
+            } else if (take(EMPTY_LINE).isPresent()) {
+                return value.toString();
+            } else {
+                throw problem("text after the closing quote (expected: quotes around the whole value)");
+            }
+        }
+        position = opening;
+        throw problem("a quote that is never closed (expected: a second " + quote + ")");
+    }
+
+    private static String unescape(char escaped) {
+        return switch (escaped) {
+            case 'n' -> "\n";
+            case '\n' -> "";
+            case '"', '\\', '$', '`' -> String.valueOf(escaped);
+            default -> "\\" + escaped;
+        };
+    }
+
+    /** Advances over a match, and returns its group. */
+    private Optional<String> take(Pattern pattern) {
+        Matcher match = pattern.matcher(text).region(position, text.length());
+        if (!match.lookingAt()) {
+            return Optional.empty();
+        }
+        position = match.end();
+        return Optional.of(match.group(match.groupCount()));
+    }
+
+    private IOException problem(String what) {
+        long line =
+                1 + text.chars().limit(position).filter(each -> each == '\n').count();
+        return new IOException("line " + line + ": " + what);
+    }
+}

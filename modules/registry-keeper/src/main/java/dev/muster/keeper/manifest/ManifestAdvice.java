@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.manifest;
+
+import dev.muster.config.SecretFile;
+import dev.muster.config.Values;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Warns of valid manifests that are likely to cause trouble. Stateless. */
+public final class ManifestAdvice {
+    /** Slow calls can occupy all workers of a healthy server for this long. */
+    private static final Duration BUSY_TIME = Duration.ofSeconds(10);
+
+    private ManifestAdvice() {}
+
+    /** One line for each warning. */
+    public static List<String> about(Manifest manifest) {
+        List<String> warnings = new ArrayList<>();
+        // The kernel accepts a connection for a busy server, too.
+        manifest.alive()
+                .filter(probe -> !(probe.target() instanceof Manifest.Target.Tcp))
+                .map(ManifestAdvice::tolerance)
+                .filter(tolerance -> tolerance.compareTo(BUSY_TIME) < 0)
+                .ifPresent(tolerance -> warnings.add("alive: a server that is too busy to answer for "
+                        + Values.text(tolerance) + " is killed (expected: at least " + Values.text(BUSY_TIME)
+                        + ", for instance timeout: 5s, failures: 3)"));
+        manifest.launch()
+                .environmentFiles()
+                .forEach(file -> SecretFile.warning(file).ifPresent(warnings::add));
+        return warnings.stream()
+                .map(warning -> manifest.name() + ": " + warning)
+                .toList();
+    }
+
+    private static Duration tolerance(Manifest.Probe probe) {
+        Duration interval = Collections.max(List.of(probe.every(), probe.timeout()));
+        return probe.timeout().plus(interval.multipliedBy(probe.failures() - 1L));
+    }
+}

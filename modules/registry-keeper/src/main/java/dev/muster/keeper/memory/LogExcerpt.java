@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.memory;
+
+import dev.muster.config.FileProblem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What is written to a log from one moment on, whether the log is rotated or truncated meanwhile. Immutable. */
+public record LogExcerpt(Path log, LogPosition start) {
+    private static final int MAX_BYTES = 64 << 10;
+
+    public static LogExcerpt from(Path log) {
+        return new LogExcerpt(log, LogPosition.endOf(log));
+    }
+
+    /** Stack frames after the first two of a trace are left out, because they would displace the message. */
+    public List<String> lastLines(int count) {
+        List<String> lines = new ArrayList<>();
+        try (LogFollower follower = new LogFollower(log, start)) {
+            int frames = 0;
+            for (String line : follower.tail(MAX_BYTES).lines().toList()) {
+                frames = line.stripLeading().startsWith("at ") ? frames + 1 : 0;
+                if (frames <= 3) {
+                    lines.add(frames == 3 ? "    ..." : line);
+                }
+            }
+        } catch (IOException e) {
+            lines.add(log + ": " + FileProblem.reason(e));
+        }
+        return List.copyOf(lines.subList(Math.max(0, lines.size() - count), lines.size()));
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.rollout;
+
+import dev.muster.keeper.unit.Unit;
+import dev.muster.keeper.unit.UnitDeployer;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Admits one rollout at a time, and none after a shutdown. Confined to the keeper's event loop. */
+public final class Operations {
+    /** Commands poll the outcome of a rollout while the next ones begin. */
+    private static final int REMEMBERED = 16;
+
+    private final HostUnits units;
+    private final Supplier<CompletableFuture<?>> leaveRegistry;
+    private final Map<String, Rollout> rollouts = new LinkedHashMap<>();
+    private Optional<Shutdown> shutdown = Optional.empty();
+
+    /** See {@link Shutdown} for {@code leaveRegistry}. */
+    public Operations(HostUnits units, Supplier<CompletableFuture<?>> leaveRegistry) {
+        this.units = units;
+        this.leaveRegistry = leaveRegistry;
+    }
+
+    /** Whether a rollout, or a change that the previous keeper has begun, is running. */
+    public boolean isBusy() {
+        return rollouts.values().stream().anyMatch(rollout -> !rollout.isOver())
+                || units.all().stream().anyMatch(Unit::isRemoved)
+                || deployers().anyMatch(UnitDeployer::isDeploying);
+    }
+
+    /** Returns the id of the rollout, which no other keeper uses. */
+    public String add(Rollout rollout) {
+        if (rollouts.size() == REMEMBERED) {
+            rollouts.remove(rollouts.keySet().iterator().next());
+        }
+        String id = UUID.randomUUID().toString();
+        rollouts.put(id, rollout);
+        return id;
+    }
+
+    public Optional<Rollout> find(String id) {
+        return Optional.ofNullable(rollouts.get(id));
+    }
+
+    /** Lets what is running go on without the registry. */
+    public void force() {
+        rollouts.values().forEach(Rollout::force);
+        deployers().forEach(UnitDeployer::force);
+    }
+
+    public void cancel() {
+        rollouts.values().forEach(Rollout::cancel);
+        deployers().forEach(UnitDeployer::cancel);
+    }
+
+    /** Begins the shutdown, unless it has begun. */
+    public Shutdown shutDown() {
+        if (shutdown.isEmpty()) {
+            rollouts.values().forEach(Rollout::cancel);
+            shutdown = Optional.of(new Shutdown(units, leaveRegistry));
+        }
+        return shutdown.get();
+    }
+
+    public boolean isShutDown() {
+        return shutdown.isPresent();
+    }
+
+    /** Throws an IllegalArgumentException after a shutdown. */
+    public void checkMayStart() {
+        if (isShutDown()) {
+            throw new IllegalArgumentException(
+                    "the keeper has shut down its units and starts none (expected: a restart of the keeper, which starts them)");
+        }
+    }
+
+    public void tick(Instant now) {
+        rollouts.values().forEach(rollout -> rollout.tick(now));
+        shutdown.ifPresent(Shutdown::tick);
+    }
+
+    private Stream<UnitDeployer> deployers() {
+        return units.all().stream().flatMap(unit -> unit.deployer().stream());
+    }
+}

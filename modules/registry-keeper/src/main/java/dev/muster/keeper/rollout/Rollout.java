@@ -1,0 +1,288 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.rollout;
+
+import dev.muster.config.FileProblem;
+import dev.muster.config.Values;
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.Manifests;
+import dev.muster.keeper.unit.DeploymentOptions;
+import dev.muster.keeper.unit.Publication;
+import dev.muster.keeper.unit.Unit;
+import dev.muster.keeper.unit.UnitDeployer;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out a {@link Plan}, one unit after the other, until the first failure. It does not depend on the command that has asked for
+ * it. Only its running deployment outlasts the keeper; the later units keep their manifests until the next command. Confined to the
+ * keeper's event loop.
+ */
+public final class Rollout {
+    private static final Logger LOG = LoggerFactory.getLogger(Rollout.class);
+    private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration STALL = Duration.ofSeconds(30);
+    private static final int MAX_LINES = 10_000;
+
+    /** How far a rollout is. */
+    public enum State {
+        RUNNING,
+        /** It has been waiting for the registry for long, and stops no process meanwhile. */
+        STALLED,
+        DONE,
+        FAILED
+    }
+
+    private final HostUnits units;
+    private final Deque<PlannedChange> remaining;
+    private final List<String> lines = new ArrayList<>();
+
+    /** The manifests whose command {@code before} has succeeded for one copy. */
+    private final Set<String> prepared = new HashSet<>();
+
+    private boolean isForced;
+    private boolean isCancelled;
+    private Instant since;
+    private Optional<Unit> changing = Optional.empty();
+    private Optional<String> failure = Optional.empty();
+    private List<String> log = List.of();
+
+    /** Begins a rollout. No other one, and no deployment, may be running. */
+    public Rollout(HostUnits units, Manifests defined, Plan plan, boolean isForced, Instant now) {
+        this.units = units;
+        this.remaining = new ArrayDeque<>(plan.changes());
+        this.isForced = isForced;
+        this.since = now;
+        units.define(defined);
+        for (PlannedChange change : remaining) {
+            if (change.verb() == PlannedChange.Verb.REPLACE) {
+                units.find(change.unit())
+                        .flatMap(Unit::deployer)
+                        .ifPresent(deployer ->
+                                deployer.withhold(change.target().orElseThrow().manifest()));
+            }
+        }
+    }
+
+    public State state() {
+        if (isOver()) {
+            return failure.isPresent() ? State.FAILED : State.DONE;
+        }
+        return changing.filter(Rollout::isStalled).isPresent() && !isForced ? State.STALLED : State.RUNNING;
+    }
+
+    public static boolean isStalled(Unit unit) {
+        return unit.deployer()
+                .filter(deployer -> deployer.stalledFor().compareTo(STALL) > 0)
+                .isPresent();
+    }
+
+    public boolean isOver() {
+        return remaining.isEmpty();
+    }
+
+    /** What has happened so far. */
+    public List<String> lines() {
+        return Collections.unmodifiableList(lines);
+    }
+
+    public Optional<String> failure() {
+        return failure;
+    }
+
+    /** The last lines of the program that has failed. */
+    public List<String> log() {
+        return log;
+    }
+
+    public void force() {
+        isForced = true;
+    }
+
+    /** Begins no further change. */
+    public void cancel() {
+        isCancelled = true;
+    }
+
+    public void tick(Instant now) {
+        try {
+            while (!isOver()
+                    && (changing.isPresent() ? hasFinished(changing.get()) : begin(remaining.getFirst(), now))) {
+                remaining.removeFirst();
+                changing = Optional.empty();
+                since = now;
+            }
+        } catch (IOException e) {
+            fail(FileProblem.text(e));
+        } catch (RuntimeException e) {
+            LOG.error("cannot continue a rollout; please report this", e);
+            fail("a defect of the keeper; see its log and 'muster keeper ps'");
+        }
+    }
+
+    /** Here and below, the result says whether the change is complete. */
+    private boolean begin(PlannedChange planned, Instant now) throws IOException {
+        if (isCancelled && planned.verb() != PlannedChange.Verb.KEEP) {
+            return fail("cancelled by an operator");
+        }
+        if (planned.target().isEmpty()) {
+            return remove(planned.unit(), now);
+        }
+        Target target = planned.target().get();
+        if (units.leftovers().contains(planned.unit())) {
+            units.adopt(target.manifest());
+        }
+        Optional<Unit> unit = units.find(planned.unit());
+        if (unit.isEmpty()) {
+            return start(target.manifest(), now);
+        }
+        if (unit.get().manifest().hasProcess() != target.manifest().hasProcess()) {
+            return fail("it is supervised again, and argv is added or removed; repeat the command");
+        }
+        // An operator may have stopped or started the unit since the plan.
+        PlannedChange change = PlannedChange.of(unit.get(), target);
+        if (change.verb() == PlannedChange.Verb.REPLACE) {
+            return mayStop(unit.get(), now) && deploy(unit.get(), target.manifest(), false);
+        }
+        return load(unit.get(), change);
+    }
+
+    private boolean load(Unit unit, PlannedChange change) throws IOException {
+        Manifest manifest = change.target().orElseThrow().manifest();
+        if (manifest.hasProcess()) {
+            unit.deployer().orElseThrow().load(manifest);
+        } else if (!manifest.equals(unit.manifest())) {
+            var unused = units.add(manifest);
+        }
+        if (change.verb() == PlannedChange.Verb.UPDATE) {
+            say("has the new manifest, and " + change.way());
+        }
+        return true;
+    }
+
+    private boolean start(Manifest manifest, Instant now) throws IOException {
+        Optional<Unit> awaited = units.awaitedBy(manifest);
+        if (awaited.isPresent()) {
+            say("waiting for " + awaited.get().unit());
+            return now.isAfter(since.plus(awaited.get().manifest().start()))
+                    && fail("it starts after " + awaited.get().unit() + ", which is not ready");
+        }
+        Unit unit = units.add(manifest);
+        if (manifest.hasProcess()) {
+            return deploy(unit, manifest, true);
+        }
+        say("is probed and listed from now on");
+        return true;
+    }
+
+    private boolean deploy(Unit unit, Manifest manifest, boolean isNew) {
+        boolean isFurtherCopy = manifest.source().copy() > 1 && isNew;
+        unit.deployer()
+                .orElseThrow()
+                .deploy(
+                        manifest,
+                        new DeploymentOptions(
+                                isForced,
+                                prepared.contains(manifest.name()) || (isFurtherCopy && hasRunningCopy(manifest)),
+                                isNew));
+        changing = Optional.of(unit);
+        return hasFinished(unit);
+    }
+
+    private boolean hasRunningCopy(Manifest manifest) {
+        return units.named(manifest.name()).stream()
+                .anyMatch(copy -> copy.isReady()
+                        && copy.deployer()
+                                .filter(deployer -> deployer.deployed()
+                                        .source()
+                                        .text()
+                                        .equals(manifest.source().text()))
+                                .isPresent());
+    }
+
+    private boolean remove(String name, Instant now) {
+        Optional<Unit> found = units.recover(name);
+        if (found.isEmpty()) {
+            return fail(units.invalid().getOrDefault(name, "its state is unknown"));
+        }
+        Unit unit = found.get();
+        List<Unit> staying = units.named(unit.manifest().name()).stream()
+                .filter(copy -> copy != unit && !units.isUndefined(copy))
+                .toList();
+        if (!isForced
+                && unit.isReady()
+                && !staying.isEmpty()
+                && staying.stream().noneMatch(Unit::isReady)) {
+            return fail("it is not removed, because none of the remaining copies is ready; --force removes it");
+        }
+        if (mayStop(unit, now)) {
+            say("draining and stopping");
+            unit.remove();
+            unit.deployer().filter(deployer -> isForced).ifPresent(UnitDeployer::force);
+            changing = found;
+        }
+        return false;
+    }
+
+    /** A unit is touched only if its callers can be told. */
+    private boolean mayStop(Unit unit, Instant now) {
+        Publication publication = unit.publication();
+        if (isForced || !publication.isPending()) {
+            return true;
+        }
+        return now.isAfter(since.plus(REGISTRY_TIMEOUT))
+                && fail(
+                        publication.text() + " gave no confirmation within " + Values.text(REGISTRY_TIMEOUT)
+                                + ", so callers would not learn of a change; the process is untouched. See 'muster keeper ps'; --force goes on and accepts failed calls");
+    }
+
+    private boolean hasFinished(Unit unit) {
+        if (unit.isRemoved() && units.find(unit.unit()).isPresent()) {
+            return false;
+        }
+        if (remaining.getFirst().verb() == PlannedChange.Verb.REMOVE) {
+            say("removed");
+            return true;
+        }
+        UnitDeployer deployer = unit.deployer().orElseThrow();
+        if (!deployer.isDeploying() && !deployer.hasSucceeded()) {
+            log = deployer.quotedLog();
+            return fail(deployer.progress());
+        }
+        say(deployer.progress());
+        if (deployer.hasSucceeded()) {
+            prepared.add(unit.manifest().name());
+        }
+        return deployer.hasSucceeded();
+    }
+
+    private void say(String text) {
+        String line = remaining.getFirst().unit() + ": " + text;
+        if (lines.size() < MAX_LINES && (lines.isEmpty() || !line.equals(lines.get(lines.size() - 1)))) {
+            lines.add(line);
+        }
+    }
+
+    private boolean fail(String reason) {
+        String unit = remaining.removeFirst().unit();
+        List<String> untouched = remaining.stream()
+                .filter(change -> change.verb() != PlannedChange.Verb.KEEP)
+                .map(PlannedChange::unit)
+                .distinct()
+                .toList();
+        failure = Optional.of(
+                unit + ": " + reason + (untouched.isEmpty() ? "" : "; not changed: " + String.join(", ", untouched)));
+        remaining.clear();
+        return false;
+    }
+}

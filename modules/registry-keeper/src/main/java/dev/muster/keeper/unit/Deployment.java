@@ -1,0 +1,313 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.Overlap;
+import dev.muster.reserved.IncidentType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings one manifest into force for an operator: runs its command {@code before}, begins a {@link Replacement}, judges the new process,
+ * and reports the outcome when the unit has one process again. No I/O; not thread-safe.
+ */
+final class Deployment {
+    // The time that a new process has to stay ready. Without a probe, it is ready when it runs.
+    private static final Duration TRIAL = Duration.ofSeconds(1);
+    private static final Duration TRIAL_WITHOUT_PROBE = Duration.ofSeconds(5);
+
+    /** How long the outcome waits for the registry, or for the start of the former manifest. */
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    /** An idle connection cannot be told from a slow call, so it delays the stop by {@code grace}, but at most by this time. */
+    private static final Duration MAX_CONNECTION_WAIT = Duration.ofSeconds(30);
+
+    enum Stage {
+        PREPARING,
+        WAITING,
+        REPLACING,
+        RETURNING,
+        SUCCEEDED,
+        FAILED
+    }
+
+    /**
+     * The form in the unit's file.
+     *
+     * @param name the end of the id of its incidents
+     * @param oldStart the start of the replaced process
+     * @param lastStart the last start of the target, if that has failed
+     * @param text the reason of the failure
+     */
+    record Stored(
+            String name,
+            Manifest.Source target,
+            DeploymentOptions options,
+            Stage stage,
+            long oldStart,
+            long lastStart,
+            String text) {}
+
+    private final String name;
+    private final Manifest target;
+    private final DeploymentOptions options;
+    private final UnitProcesses processes;
+    private final Consumer<Action> actions;
+    private final Preparation preparation;
+    private Stage stage;
+    private long oldStart;
+    private long lastStart;
+    private String text;
+    private Optional<Replacement> replacement;
+    private @Nullable Instant settlingSince;
+
+    /** What is known of the only process, while that is ready. */
+    private Publication publication = Publication.AWAITS_REGISTRY;
+
+    Deployment(Stored stored, Manifest target, UnitProcesses processes, Consumer<Action> actions) {
+        this.name = stored.name();
+        this.target = target;
+        this.options = stored.options();
+        this.processes = processes;
+        this.actions = actions;
+        this.preparation = new Preparation(target);
+        this.stage = stored.stage();
+        this.oldStart = stored.oldStart();
+        this.lastStart = stored.lastStart();
+        this.text = stored.text();
+        this.replacement = processes.replacement();
+    }
+
+    /** Announces a deployment. */
+    static Deployment begin(
+            Manifest target,
+            DeploymentOptions options,
+            UnitProcesses processes,
+            Consumer<Action> actions,
+            Instant now) {
+        String name = "d" + Long.toString(now.toEpochMilli(), Character.MAX_RADIX);
+        UnitProcess old = processes.serving();
+        actions.accept(new Action.RecordIncident(
+                IncidentType.DEPLOYMENT_STARTED,
+                name,
+                "a new process" + version(target)
+                        + (old.phase() == Phase.DOWN ? " is started" : " replaces " + describe(old))));
+        Stage first = options.isPrepared() || target.launch().before().isEmpty() ? Stage.WAITING : Stage.PREPARING;
+        return new Deployment(new Stored(name, target.source(), options, first, 0, 0, ""), target, processes, actions);
+    }
+
+    Stored toRecord() {
+        return new Stored(name, target.source(), options, stage, oldStart, lastStart, text);
+    }
+
+    Manifest target() {
+        return target;
+    }
+
+    DeploymentOptions options() {
+        return options;
+    }
+
+    Stage stage() {
+        return stage;
+    }
+
+    boolean isOver() {
+        return stage == Stage.SUCCEEDED || stage == Stage.FAILED;
+    }
+
+    /** Whether the deployment, and not the restart policy, decides on the next start. */
+    boolean isChangingProcesses() {
+        return stage == Stage.REPLACING || stage == Stage.RETURNING;
+    }
+
+    /** The reason of the failure, and at the end the whole outcome. */
+    String text() {
+        return text;
+    }
+
+    Optional<Preparation> preparation() {
+        return stage == Stage.PREPARING ? Optional.of(preparation) : Optional.empty();
+    }
+
+    /** Whether the process runs the target. Its failure is that of the deployment, and no crash of the unit. */
+    boolean isTrying(UnitProcess process) {
+        return process.start() > oldStart
+                && (stage == Stage.REPLACING || (stage == Stage.RETURNING && process.start() <= lastStart));
+    }
+
+    /** Whether only open connections keep the process from being stopped. */
+    boolean awaitsIdle(UnitProcess process, Instant now) {
+        return stage == Stage.REPLACING
+                && process.start() == oldStart
+                && process.isStandby()
+                && process.phase() == Phase.DRAINING
+                && process.isDrained(now)
+                && !process.isIdle();
+    }
+
+    void published(Publication next) {
+        publication = next;
+    }
+
+    /** Takes all steps that are due. {@code isForced} says whether an operator accepts a process that is not listed. */
+    void tick(boolean isForced, Instant now) {
+        if (processes.all().size() > 1 || processes.current().phase() != Phase.READY) {
+            publication = Publication.AWAITS_REGISTRY;
+        }
+        if (stage == Stage.PREPARING && preparation.isOver()) {
+            stage = Stage.WAITING;
+            preparation.failure().ifPresent(reason -> {
+                actions.accept(new Action.QuoteLog());
+                cancel(reason, now);
+            });
+        }
+        if (stage == Stage.WAITING
+                && processes.replacement().isEmpty()
+                && processes.all().size() == 1) {
+            replace(processes.current());
+        }
+        if (stage == Stage.REPLACING) {
+            follow(replacement.orElseThrow(), isForced, now);
+        }
+        if (stage == Stage.RETURNING && processes.all().size() == 1) {
+            awaitReturn(processes.current(), now);
+        }
+    }
+
+    /** Returns to the former manifest, unless that would stop the only process that can serve. */
+    void cancel(String reason, Instant now) {
+        if (stage == Stage.PREPARING || stage == Stage.WAITING) {
+            interrupt(reason + "; no process was touched");
+        } else if (stage == Stage.REPLACING) {
+            UnitProcess old = replacement.orElseThrow().old();
+            if (old.phase() == Phase.DRAINING
+                    || old.isActive()
+                    || processes.serving().phase() != Phase.READY) {
+                processes.abort(reason, now);
+            }
+        }
+    }
+
+    /** Fails at once. */
+    void interrupt(String reason) {
+        end(Stage.FAILED, text.isEmpty() ? reason : text + "; " + reason);
+    }
+
+    private void replace(UnitProcess old) {
+        Replacement next = new Replacement(
+                target,
+                old,
+                old.isServing() && Overlap.obstacle(old.manifest(), target).isEmpty());
+        replacement = Optional.of(next);
+        oldStart = old.start();
+        stage = Stage.REPLACING;
+        processes.begin(next);
+    }
+
+    private void follow(Replacement running, boolean isForced, Instant now) {
+        UnitProcess old = running.old();
+        if (running.failure().isEmpty() && isTrying(processes.current())) {
+            judge(processes.current(), old, isForced, now);
+        }
+        running.failure().ifPresent(reason -> {
+            stage = Stage.RETURNING;
+            text = reason;
+            lastStart = processes.nextStart() - 1;
+            actions.accept(new Action.QuoteLog());
+        });
+        if (awaitsIdle(old, now)) {
+            Manifest manifest = old.manifest();
+            old.keepUntil(old.since()
+                    .plus(manifest.drain())
+                    .plus(Collections.min(List.of(manifest.grace(), MAX_CONNECTION_WAIT))));
+        } else {
+            old.release();
+        }
+    }
+
+    /** The old process has ended. */
+    private void judge(UnitProcess next, UnitProcess old, boolean isForced, Instant now) {
+        if (next.phase() == Phase.UNREADY && hasLasted(next, target.start(), now)) {
+            processes.abort("the new process did not stay ready", now);
+        } else if (publication.isRefused()
+                && !isForced
+                && !replacement.orElseThrow().overlaps()) {
+            processes.abort(publication.text(), now);
+        } else if (next.phase() == Phase.READY
+                && hasLasted(next, next.hasProbe() ? TRIAL : TRIAL_WITHOUT_PROBE, now)
+                && isSettled(now)) {
+            processes.finish();
+            end(
+                    Stage.SUCCEEDED,
+                    describe(next) + " is ready" + publicationNote()
+                            + old.failure()
+                                    .filter(end -> old.id().isPresent())
+                                    .map(end -> "; the end of the old process: " + end)
+                                    .orElse("")
+                            + (old.hasExceededGrace()
+                                    ? "; the old process did not end within its grace and was killed"
+                                    : ""));
+        }
+    }
+
+    private void awaitReturn(UnitProcess only, Instant now) {
+        if (options.isNew()) {
+            interrupt("the new unit is removed again");
+        } else if (only.isServing() && isSettled(now)) {
+            interrupt(describe(only)
+                    + (only.start() == oldStart ? " serves on" : " runs the former manifest again")
+                    + publicationNote());
+        } else if (only.start() > lastStart && only.failure().isPresent()) {
+            interrupt("the former manifest fails too: " + only.failure().get());
+        } else if (only.phase() == Phase.DOWN && hasLasted(only, PATIENCE, now)) {
+            interrupt("no process runs");
+        }
+    }
+
+    private boolean isSettled(Instant now) {
+        if (settlingSince == null) {
+            settlingSince = now;
+        }
+        return !publication.isPending() || !now.isBefore(settlingSince.plus(PATIENCE));
+    }
+
+    private String publicationNote() {
+        if (publication.isPending()) {
+            return processes.current().phase() == Phase.READY
+                    ? "; not confirmed by " + publication.text()
+                    : "; it is not ready";
+        }
+        return publication.isRefused() ? "; " + publication.text() : "";
+    }
+
+    private void end(Stage outcome, String report) {
+        stage = outcome;
+        text = report;
+        actions.accept(new Action.RecordIncident(
+                outcome == Stage.SUCCEEDED ? IncidentType.DEPLOYMENT_SUCCEEDED : IncidentType.DEPLOYMENT_FAILED,
+                name,
+                report));
+    }
+
+    private static boolean hasLasted(UnitProcess process, Duration length, Instant now) {
+        return !now.isBefore(process.since().plus(length));
+    }
+
+    private static String describe(UnitProcess process) {
+        return "pid " + process.pid() + version(process.manifest());
+    }
+
+    private static String version(Manifest manifest) {
+        return manifest.listing()
+                .map(Manifest.Listing::version)
+                .filter(version -> !version.isEmpty())
+                .map(version -> " (version " + version + ")")
+                .orElse("");
+    }
+}

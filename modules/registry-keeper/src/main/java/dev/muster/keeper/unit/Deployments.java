@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.keeper.manifest.Manifest;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Changes the manifest of a unit while the keeper runs: at once, or by one {@link Deployment} at a time. No I/O; not thread-safe. */
+final class Deployments {
+    private final UnitManifests manifests;
+    private final UnitProcesses processes;
+    private final RestartPolicy restarts;
+    private final MemoryHealing memory;
+    private final Consumer<Action> actions;
+    private final Unlisting unlisting;
+    private Optional<Deployment> running = Optional.empty();
+    private boolean isRemoved;
+
+    Deployments(
+            UnitManifests manifests,
+            UnitProcesses processes,
+            RestartPolicy restarts,
+            MemoryHealing memory,
+            Consumer<Action> actions) {
+        this.manifests = manifests;
+        this.processes = processes;
+        this.restarts = restarts;
+        this.memory = memory;
+        this.actions = actions;
+        this.unlisting = new Unlisting(processes);
+    }
+
+    /** Continues the deployment of the previous keeper. */
+    void resume(Deployment.Stored stored, Manifest target) {
+        running = Optional.of(new Deployment(stored, target, processes, actions));
+        unlisting.force(stored.options().isForced());
+    }
+
+    Optional<Deployment> running() {
+        return running;
+    }
+
+    /** Whether the keeper forgets the unit when its process has ended. */
+    boolean isRemoved() {
+        return isRemoved;
+    }
+
+    boolean isChangingProcesses() {
+        return running.filter(Deployment::isChangingProcesses).isPresent();
+    }
+
+    /** See {@link Deployment#isTrying}. */
+    boolean isTrying(UnitProcess process) {
+        return running.filter(deployment -> deployment.isTrying(process)).isPresent();
+    }
+
+    /** Whether a decision depends on {@link #published}. */
+    boolean awaitsPublication() {
+        return unlisting.isPending() || isChangingProcesses();
+    }
+
+    /** Receives the state of all actions that were taken so far. */
+    void published(Publication publication, Instant now) {
+        running.ifPresent(deployment -> deployment.published(publication));
+        unlisting.published(publication, now);
+    }
+
+    /** Applies the policies of a manifest at once, and its other keys at the next start. */
+    void load(Manifest manifest) {
+        manifests.load(manifest);
+        memory.manifestChanged();
+        processes.all().forEach(process -> process.reload(manifest));
+    }
+
+    /** Keeps a manifest out of force until its deployment has succeeded. */
+    void withhold(Manifest target) {
+        UnitProcess serving = processes.serving();
+        manifests.withhold(target, serving.isServing() ? serving.manifest() : manifests.inForce());
+    }
+
+    /** No other deployment may be running. */
+    Deployment begin(Manifest target, DeploymentOptions options, Instant now) {
+        withhold(target);
+        unlisting.force(options.isForced());
+        Deployment deployment = Deployment.begin(target, options, processes, actions, now);
+        running = Optional.of(deployment);
+        return deployment;
+    }
+
+    /** Lets the running deployment or removal go on without the registry. */
+    void force() {
+        unlisting.force(running.isPresent() || isRemoved);
+    }
+
+    /** Stops the unit for good, when callers know of it. */
+    void remove(Instant now) {
+        isRemoved = true;
+        interrupt("the unit was removed");
+        restarts.abandon("the unit was removed");
+        processes.interrupt();
+        processes.all().forEach(process -> process.retireWhenUnlisted(now));
+        processes.serving().publish();
+    }
+
+    /** The caller ends the processes. */
+    void interrupt(String reason) {
+        running.filter(deployment -> !deployment.isOver()).ifPresent(deployment -> deployment.interrupt(reason));
+        running = Optional.empty();
+        unlisting.force(false);
+    }
+
+    void tick(Instant now) {
+        running.ifPresent(deployment -> advance(deployment, now));
+    }
+
+    private void advance(Deployment deployment, Instant now) {
+        boolean wasChanging = deployment.isChangingProcesses();
+        deployment.tick(unlisting.isForced(), now);
+        if (!wasChanging && deployment.isChangingProcesses()) {
+            restarts.abandon("replaced by a deployment");
+            restarts.reset(now);
+        }
+        if (deployment.isOver()) {
+            running = Optional.empty();
+            unlisting.force(false);
+            if (deployment.stage() == Deployment.Stage.SUCCEEDED) {
+                manifests.prepared(deployment.target());
+                load(deployment.target());
+            } else if (deployment.options().isNew()) {
+                remove(now);
+            }
+        }
+    }
+}

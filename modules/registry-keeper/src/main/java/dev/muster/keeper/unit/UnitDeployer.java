@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.memory.LogExcerpt;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/** What a rollout can do with a unit that has a process. Confined to the keeper's event loop. */
+public final class UnitDeployer {
+    private static final int QUOTED_LINES = 20;
+
+    private final UnitStateMachine machine;
+    private final Deployments deployments;
+    private final UnitRoutes routes;
+    private final UnitSecrets secrets;
+    private final InstantSource clock;
+    private final Runnable act;
+    private Optional<Deployment> last;
+    private Optional<LogExcerpt> output = Optional.empty();
+    private List<String> quoted = List.of();
+
+    /** {@code act} stores and executes the decisions of the state machine. */
+    UnitDeployer(UnitStateMachine machine, UnitRoutes routes, UnitSecrets secrets, InstantSource clock, Runnable act) {
+        this.machine = machine;
+        this.deployments = machine.deployments();
+        this.routes = routes;
+        this.secrets = secrets;
+        this.clock = clock;
+        this.act = act;
+        this.last = deployments.running();
+    }
+
+    /** The manifest of the serving process, or else of the next one. */
+    public Manifest deployed() {
+        return machine.activeManifest();
+    }
+
+    /** Whether the last process got other variables than those with this digest. */
+    public boolean hasOtherVariables(String digest) {
+        return !machine.serving().variables().orElse(digest).equals(digest);
+    }
+
+    /** Applies the policies of a manifest at once, and its other keys at the next start. */
+    public void load(Manifest manifest) {
+        deployments.load(manifest);
+        routes.refresh();
+        act.run();
+    }
+
+    /** Keeps a manifest out of force until its deployment has succeeded, also for the next keeper. */
+    public void withhold(Manifest target) {
+        deployments.withhold(target);
+        act.run();
+    }
+
+    /** Begins a deployment. No other one may be running. */
+    public void deploy(Manifest target, DeploymentOptions options) {
+        output = Optional.empty();
+        quoted = List.of();
+        routes.refresh();
+        last = Optional.of(deployments.begin(target, options, clock.instant()));
+        act.run();
+    }
+
+    /** Lets the running deployment or removal go on without the registry. */
+    public void force() {
+        deployments.force();
+    }
+
+    public void cancel() {
+        deployments.running().ifPresent(deployment -> deployment.cancel("cancelled by an operator", clock.instant()));
+        act.run();
+    }
+
+    public boolean isDeploying() {
+        return deployments.running().isPresent();
+    }
+
+    /** Whether the last deployment has brought its manifest into force. */
+    public boolean hasSucceeded() {
+        return last.filter(deployment -> deployment.stage() == Deployment.Stage.SUCCEEDED)
+                .isPresent();
+    }
+
+    /** The present step of the last deployment, or its outcome. */
+    public String progress() {
+        return last.map(deployment -> DeploymentText.of(deployment, machine.processes(), clock.instant()))
+                .orElse("");
+    }
+
+    /** How long a process has been waiting for the registry or the routes. */
+    public Duration stalledFor() {
+        return machine.processes().stream()
+                .filter(UnitProcess::isStillListed)
+                .findFirst()
+                .map(process -> Duration.between(process.since(), clock.instant()))
+                .orElse(Duration.ZERO);
+    }
+
+    /** The last lines of the program that has made the last deployment fail. */
+    public List<String> quotedLog() {
+        return quoted;
+    }
+
+    /** A program of the deployment is about to write to this log. */
+    void launching(Path log) {
+        output = Optional.of(LogExcerpt.from(log));
+    }
+
+    void quoteLog() {
+        quoted = output.stream()
+                .flatMap(excerpt -> excerpt.lastLines(QUOTED_LINES).stream())
+                .map(secrets::hideIn)
+                .toList();
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.RunningManifest;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which manifest starts the next process of a unit. A file that an operator has tried to deploy does not count until that has succeeded,
+ * not even for the next keeper. No I/O; not thread-safe.
+ */
+final class UnitManifests {
+    /**
+     * The form in the unit's file.
+     *
+     * @param loaded has the policies
+     * @param process describes the next process
+     * @param withheld the file that waits for a successful deployment
+     * @param prepared identifies the program whose command {@code before} has succeeded
+     */
+    record Stored(
+            Manifest.Source loaded, Manifest.Source process, Manifest.@Nullable Source withheld, String prepared) {
+        Optional<Manifest> parse(String unit) {
+            return RunningManifest.stored(unit, loaded).map(policies -> RunningManifest.of(process, policies));
+        }
+    }
+
+    private Manifest inForce;
+    private Manifest.Source loaded;
+    private Manifest.@Nullable Source withheld;
+    private String prepared = "";
+
+    /** {@code file} is what the keeper has read at its start. */
+    UnitManifests(Manifest file, @Nullable Stored stored, boolean isDeploying) {
+        inForce = file;
+        loaded = file.source();
+        if (stored != null) {
+            prepared = stored.prepared();
+            Optional<Manifest> former = isDeploying || file.source().equals(stored.withheld())
+                    ? stored.parse(file.unit())
+                    : Optional.empty();
+            if (former.isPresent()) {
+                inForce = former.get();
+                loaded = stored.loaded();
+                withheld = stored.withheld();
+            }
+        }
+    }
+
+    Stored toRecord() {
+        return new Stored(loaded, inForce.source(), withheld, prepared);
+    }
+
+    Manifest inForce() {
+        return inForce;
+    }
+
+    boolean isWithholding() {
+        return withheld != null && !withheld.equals(inForce.source());
+    }
+
+    void load(Manifest manifest) {
+        inForce = manifest;
+        loaded = manifest.source();
+        withheld = null;
+    }
+
+    /** Stays with the manifest that is known to work, until {@code file} is loaded. */
+    void withhold(Manifest file, Manifest working) {
+        withheld = file.source();
+        inForce = working;
+    }
+
+    /** Whether the manifest in force has no command {@code before} that has yet to succeed. */
+    boolean isPrepared() {
+        return inForce.launch().before().isEmpty() || prepared.equals(program(inForce));
+    }
+
+    void prepared(Manifest manifest) {
+        prepared = manifest.launch().before().isEmpty() ? "" : program(manifest);
+    }
+
+    private static String program(Manifest manifest) {
+        return List.of(
+                        manifest.launch().before(),
+                        manifest.argv(),
+                        manifest.folder(),
+                        manifest.listing().map(Manifest.Listing::version).orElse(""))
+                .toString();
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import dev.muster.config.HiddenValues;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The values that the programs of a unit got from files of variables. Former ones stay, because the log outlives a process. Thread-safe. */
+final class UnitSecrets {
+    private static final int MAX_CHARS = 1 << 20;
+
+    private final Set<String> values = new LinkedHashSet<>();
+
+    /** Remembers the values, and returns its argument. */
+    synchronized ProgramEnvironment add(ProgramEnvironment environment) {
+        environment.variables().values().forEach(values::remove);
+        values.addAll(environment.variables().values());
+        int chars = values.stream().mapToInt(String::length).sum();
+        for (Iterator<String> oldest = values.iterator(); chars > MAX_CHARS; oldest.remove()) {
+            chars -= oldest.next().length();
+        }
+        return environment;
+    }
+
+    synchronized List<String> values() {
+        return List.copyOf(values);
+    }
+
+    String hideIn(String text) {
+        return new HiddenValues(values()).hideIn(text);
+    }
+}
