@@ -6,16 +6,13 @@ import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.IncidentView;
+import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.TerminalText;
 import dev.muster.cli.output.UnitView;
 import dev.muster.cli.process.ExternalProgram;
 import dev.muster.config.FileProblem;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,13 +38,15 @@ import picocli.CommandLine.Unmatched;
                 + "the keeper restarts. Only the user that runs the keeper can use them.",
         subcommands = {KeeperCommand.Run.class, KeeperCommand.Validate.class})
 public final class KeeperCommand {
-    private static final String UNIT_HELP = "The unit.";
+    private static final String UNIT_HELP = "The unit, or a manifest with copies: then each copy in turn.";
+    private static final String DRY_RUN_HELP = "Prints the changes and makes none. Ends with 10 if there are some.";
+    private static final String FORCE_HELP =
+            "Stops old processes even if the registry or a proxy does not confirm the switch. Calls may fail.";
     private static final String NO_WAIT_HELP = "Returns as soon as the keeper has accepted the command.";
     private static final String READY_HELP =
             "Returns when the process is ready. Fails if it ends before that, or is not "
                     + "ready within the 'start' time of the unit; the keeper continues to try.";
     private static final String DEFAULT_DATA = "/var/lib/muster-keeper";
-    private static final int MAX_TAIL_BYTES = 1024 * 1024;
 
     private final Context context;
 
@@ -71,12 +70,70 @@ public final class KeeperCommand {
         output.list(output.isTable() ? UnitView.withMemory() : UnitView.COLUMNS, units, () -> answer);
         units.stream().flatMap(UnitView::remarks).map(TerminalText::line).forEach(output::talk);
         if (units.isEmpty()) {
-            output.talk("the keeper has no units: copy manifests into its folder and restart it");
+            output.talk("the keeper has no units: copy manifests into its folder and run 'muster keeper apply'");
+        }
+        if (UnitView.text(answer, "shutDown").equals("true")) {
+            output.talk("the keeper has shut down its units; the next keeper starts them");
         }
         String registry = UnitView.registry(answer);
         if (!registry.isEmpty()) {
             output.talk(registry);
         }
+        return ExitCode.OK.number();
+    }
+
+    @Command(
+            name = "apply",
+            header = "Reads the manifests again, and deploys what has changed.",
+            description = "Prints the changes, starts new units, and replaces changed ones in turn, like 'replace'. "
+                    + "Stops at the first failure. An invalid manifest changes nothing.")
+    int apply(
+            @Option(names = "--dry-run", description = DRY_RUN_HELP) boolean dryRun,
+            @Option(names = "--prune", description = "Also stops and removes the units that have no manifest.")
+                    boolean prune,
+            @Option(names = "--force", description = FORCE_HELP) boolean force) {
+        JsonObject request = newRequest("apply", null);
+        request.addProperty("prune", prune);
+        return rollOut(request, dryRun, force);
+    }
+
+    @Command(
+            name = "replace",
+            header = "Replaces the process of a unit by one of its present manifest.",
+            description = "Starts the new process, waits until it is ready, switches the list and the routes, and "
+                    + "drains and stops the old process. If the new process fails, the old one serves on. A unit whose "
+                    + "processes cannot overlap is stopped first, and returns to its former manifest after a failure.")
+    int replace(
+            @Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit,
+            @Option(names = "--dry-run", description = DRY_RUN_HELP) boolean dryRun,
+            @Option(names = "--force", description = FORCE_HELP) boolean force) {
+        return rollOut(newRequest("replace", unit), dryRun, force);
+    }
+
+    @Command(
+            name = "cancel",
+            header = "Ends a running 'apply' or 'replace'.",
+            description = "The present unit returns to its former manifest, unless its new process has taken over. "
+                    + "Returns at once.")
+    int cancel() {
+        JsonObject answer = socket().send(newRequest("cancel", null));
+        context.output().result(UnitView.text(answer, "said"), List.of(), () -> answer);
+        return ExitCode.OK.number();
+    }
+
+    @Command(
+            name = "shutdown",
+            header = "Drains and stops all units until the next keeper starts.",
+            description = "Each unit stops after those that depend on it. Returns when all are down. "
+                    + "The keeper itself runs until it is ended.")
+    int shutdown() {
+        new RolloutClient(context, socket()).shutDown();
+        String sentence = "all units are down; the next keeper starts them";
+        context.output()
+                .result(
+                        sentence,
+                        List.of(),
+                        () -> new JsonFields().text("said", sentence).toObject());
         return ExitCode.OK.number();
     }
 
@@ -95,12 +152,11 @@ public final class KeeperCommand {
     int stop(
             @Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit,
             @Option(names = "--no-wait", description = NO_WAIT_HELP) boolean noWait) {
-        JsonObject answer = request("stop", unit);
-        if (!noWait && answer.has("longestMillis")) {
-            Duration longest = Duration.ofMillis(answer.get("longestMillis").getAsLong());
-            new UnitWaiter(context, socket(), unit).awaitDown(longest);
-        }
-        return print(unit, answer);
+        return sendInTurn(newRequest("stop", unit), (copy, answer) -> {
+            if (!noWait && answer.has("longestMillis")) {
+                new UnitWaiter(context, socket(), copy).awaitDown(longest(answer));
+            }
+        });
     }
 
     @Command(name = "restart", header = "Stops a unit and starts it again.", description = READY_HELP)
@@ -112,7 +168,7 @@ public final class KeeperCommand {
 
     @Command(name = "reload", header = "Runs the check of a unit and then its reload command.")
     int reload(@Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit) {
-        return print(unit, request("reload", unit));
+        return sendInTurn(newRequest("reload", unit));
     }
 
     @Command(
@@ -130,12 +186,12 @@ public final class KeeperCommand {
                     Duration length) {
         JsonObject request = newRequest("pause", unit);
         request.addProperty("millis", length.toMillis());
-        return print(unit, socket().send(request));
+        return sendInTurn(request);
     }
 
     @Command(name = "resume", header = "Ends a pause.")
     int resume(@Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit) {
-        return print(unit, request("resume", unit));
+        return sendInTurn(newRequest("resume", unit));
     }
 
     @Command(
@@ -144,7 +200,7 @@ public final class KeeperCommand {
             description = "The next start of the unit has its configured sizes, and each kind of error has its whole "
                     + "budget again. The running process stays.")
     int resetMemory(@Parameters(paramLabel = "UNIT", description = UNIT_HELP) String unit) {
-        return print(unit, request("reset-memory", unit));
+        return sendInTurn(newRequest("reset-memory", unit));
     }
 
     @Command(name = "logs", header = "Prints the last lines of the log of a unit.")
@@ -155,15 +211,15 @@ public final class KeeperCommand {
                             paramLabel = "NUMBER",
                             defaultValue = "100",
                             description = "The maximum number of lines, 1 to 10000. Default: 100")
-                    int count) {
+                    int count,
+            @Option(
+                            names = {"-f", "--follow"},
+                            description = "Goes on with new lines, also of later processes, until Ctrl-C.")
+                    boolean follow) {
         if (count < 1 || count > 10_000) {
             throw CliException.invalid("--lines: " + count, "1 to 10000");
         }
-        Path file = Path.of(request("log", unit).get("file").getAsString());
-        List<String> lines = tail(file, count);
-        if (!lines.isEmpty()) {
-            context.console().data(lines.stream().map(TerminalText::line).collect(Collectors.joining("\n")));
-        }
+        new LogPrinter(context, socket(), unit).print(count, follow);
         return ExitCode.OK.number();
     }
 
@@ -198,23 +254,38 @@ public final class KeeperCommand {
 
     /** Waits only if the keeper names the start to wait for, which keepers of releases up to 0.2.0 do not. */
     private int sendAndAwaitReady(String verb, String unit, boolean noWait) {
-        JsonObject answer = request(verb, unit);
-        if (!noWait && answer.has("start")) {
-            Duration longest = Duration.ofMillis(answer.get("longestMillis").getAsLong());
-            new UnitWaiter(context, socket(), unit)
-                    .awaitReady(answer.get("start").getAsLong(), longest);
-        }
-        return print(unit, answer);
+        return sendInTurn(newRequest(verb, unit), (copy, answer) -> {
+            if (!noWait && answer.has("start")) {
+                new UnitWaiter(context, socket(), copy)
+                        .awaitReady(answer.get("start").getAsLong(), longest(answer));
+            }
+        });
     }
 
-    private int print(String unit, JsonObject answer) {
-        String sentence = answer.get("said").getAsString();
-        context.output().result(sentence, List.of(unit), () -> answer);
+    private static Duration longest(JsonObject answer) {
+        return Duration.ofMillis(answer.get("longestMillis").getAsLong());
+    }
+
+    private int sendInTurn(JsonObject request) {
+        return sendInTurn(request, (copy, answer) -> {});
+    }
+
+    /** Stops at the first copy that fails. */
+    private int sendInTurn(JsonObject request, BiConsumer<String, JsonObject> await) {
+        socket().sendToCopies(request, (unit, answer) -> {
+            if (answer.has("remark")) {
+                context.output().talk(UnitView.text(answer, "remark"));
+            }
+            await.accept(unit, answer);
+            context.output().result(answer.get("said").getAsString(), List.of(unit), () -> answer);
+        });
         return ExitCode.OK.number();
     }
 
-    private JsonObject request(String verb, String unit) {
-        return socket().send(newRequest(verb, unit));
+    private int rollOut(JsonObject request, boolean dryRun, boolean force) {
+        request.addProperty("dryRun", dryRun);
+        request.addProperty("force", force);
+        return new RolloutClient(context, socket()).run(request).number();
     }
 
     private static JsonObject newRequest(String verb, @Nullable String unit) {
@@ -249,32 +320,6 @@ public final class KeeperCommand {
 
     private KeeperSocket socket() {
         return new KeeperSocket(data == null ? Path.of(DEFAULT_DATA) : data);
-    }
-
-    private static List<String> tail(Path path, int count) {
-        Path older = path.resolveSibling(path.getFileName() + ".1");
-        try {
-            byte[] newest = lastBytes(path, MAX_TAIL_BYTES);
-            // The keeper moves the older part of a large log to this file. The split can be in the middle of a line.
-            byte[] before = Files.exists(older) ? lastBytes(older, MAX_TAIL_BYTES - newest.length) : new byte[0];
-            ByteArrayOutputStream all = new ByteArrayOutputStream();
-            all.writeBytes(before);
-            all.writeBytes(newest);
-            List<String> lines = all.toString(StandardCharsets.UTF_8).lines().toList();
-            return lines.subList(Math.max(0, lines.size() - count), lines.size());
-        } catch (IOException e) {
-            throw new UncheckedIOException(path + ": " + FileProblem.reason(e), e);
-        }
-    }
-
-    private static byte[] lastBytes(Path path, int maxLength) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
-            long length = file.length();
-            byte[] bytes = new byte[(int) Math.min(length, maxLength)];
-            file.seek(length - bytes.length);
-            file.readFully(bytes);
-            return bytes;
-        }
     }
 
     /** {@code muster keeper run}. The launcher starts this program. */

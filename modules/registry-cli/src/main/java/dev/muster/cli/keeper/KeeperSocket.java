@@ -7,12 +7,14 @@ import com.google.gson.JsonParser;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.output.JsonFields;
+import dev.muster.cli.output.UnitView;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.function.BiConsumer;
 
 /**
  * A client for the control socket of the keeper on this host. Sends one line of JSON and reads one line of JSON. The
@@ -38,9 +40,32 @@ final class KeeperSocket {
      * @throws CliException if no keeper listens, or the keeper refuses the request
      */
     JsonObject send(JsonObject request) {
+        return accepted(answer(request));
+    }
+
+    /** Sends a request that names a unit, or one request for each copy in turn. The receiver gets the unit and the answer. */
+    void sendToCopies(JsonObject request, BiConsumer<String, JsonObject> receiver) {
         JsonObject answer = answer(request);
+        if (!answer.has("copies")) {
+            receiver.accept(UnitView.text(request, "unit"), accepted(answer));
+        }
+        for (String copy : UnitView.texts(answer, "copies")) {
+            JsonObject single = request.deepCopy();
+            single.addProperty("unit", copy);
+            single.addProperty("exact", true);
+            receiver.accept(copy, send(single));
+        }
+    }
+
+    private static JsonObject accepted(JsonObject answer) {
         if (answer.has("problem")) {
-            throw new CliException(ExitCode.REFUSED, answer.get("problem").getAsString());
+            String problem = answer.get("problem").getAsString();
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    problem.startsWith("do: ")
+                            ? "the running keeper is older than this command; restart the keeper, which leaves its units running ("
+                                    + problem + ")"
+                            : problem);
         }
         return answer;
     }

@@ -60,7 +60,9 @@ final class UnitWaiter {
                 unit + " to be ready",
                 "is not ready",
                 "ready",
-                each -> hasFailed(each, start) || isReady(each, start));
+                each -> hasFailed(each, start)
+                        || (isReady(each, start)
+                                && !UnitView.text(each, "announcing").equals("true")));
         if (!isReady(last, start)) {
             String reason = UnitView.text(last, "wanted").equals("false")
                     ? "an operator has stopped it"

@@ -47,7 +47,18 @@ public final class UnitView {
                                 : "its " + text(second, "role") + ", pid " + text(second, "pid") + ", is "
                                         + text(second, "phase"),
                         text(unit, "changed").equals("true")
-                                ? "its manifest has changes that apply at its next start; see 'muster keeper restart'"
+                                ? "its manifest has changes that apply at its next start; see 'muster keeper apply'"
+                                : "",
+                        text(unit, "deployment").isEmpty() ? "" : "a deployment is " + text(unit, "deployment"),
+                        text(unit, "deployment").isEmpty()
+                                        && text(unit, "preparing").equals("true")
+                                ? "its command before is running"
+                                : "",
+                        text(unit, "withheld").equals("true")
+                                ? "its last deployment was not completed, so it keeps its former manifest; see 'muster keeper apply'"
+                                : "",
+                        text(unit, "undefined").equals("true")
+                                ? "no valid manifest defines it any more; see 'muster keeper apply --prune'"
                                 : "",
                         text(unit, "unwatched"))
                 .filter(remark -> !remark.isEmpty())
@@ -77,7 +88,17 @@ public final class UnitView {
         return millis.isEmpty() ? "none" : DurationText.human(Duration.ofMillis(Long.parseLong(millis))) + " old";
     }
 
-    static List<JsonObject> objects(JsonObject answer, String name) {
+    /** Returns an array of texts; empty if it is missing. */
+    public static List<String> texts(JsonObject answer, String name) {
+        return answer.has(name)
+                ? answer.getAsJsonArray(name).asList().stream()
+                        .map(JsonElement::getAsString)
+                        .toList()
+                : List.of();
+    }
+
+    /** Returns an array of objects. */
+    public static List<JsonObject> objects(JsonObject answer, String name) {
         return StreamSupport.stream(answer.getAsJsonArray(name).spliterator(), false)
                 .map(JsonElement::getAsJsonObject)
                 .toList();

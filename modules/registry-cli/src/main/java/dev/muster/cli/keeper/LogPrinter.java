@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.cli.keeper;
+
+import com.google.gson.JsonObject;
+import dev.muster.cli.context.CliException;
+import dev.muster.cli.context.Context;
+import dev.muster.cli.output.JsonFields;
+import dev.muster.cli.output.TerminalText;
+import dev.muster.cli.output.UnitView;
+import dev.muster.config.FileProblem;
+import dev.muster.config.HiddenValues;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Implements {@code muster keeper logs}. The lines of a copy begin with its name. Not thread-safe. */
+final class LogPrinter {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** The two logs that the processes of a unit use in turn. */
+    private static final List<String> ENDINGS = List.of(".log", "+2.log");
+
+    private final Context context;
+    private final KeeperSocket keeper;
+    private final String name;
+    private final Map<String, Map<Path, UnitLog>> logs = new LinkedHashMap<>();
+
+    LogPrinter(Context context, KeeperSocket keeper, String name) {
+        this.context = context;
+        this.keeper = keeper;
+        this.name = name;
+    }
+
+    /** If it follows, it returns when the user stops the command. */
+    void print(int count, boolean follows) {
+        keeper.sendToCopies(request(), (unit, answer) -> printTail(unit, answer, count, follows));
+        boolean hadAnswer = true;
+        while (follows && !context.stop().await(new CompletableFuture<>(), POLL_INTERVAL)) {
+            try {
+                keeper.sendToCopies(request(), (unit, answer) -> printNew(unit, answer, count));
+                hadAnswer = true;
+            } catch (CliException e) {
+                // Only the keeper knows what to hide. No line is lost, because the positions stay.
+                if (hadAnswer) {
+                    context.output().talk("waiting: " + e.getMessage());
+                }
+                hadAnswer = false;
+            }
+        }
+    }
+
+    private void printTail(String unit, JsonObject answer, int count, boolean follows) {
+        Path serving = Path.of(UnitView.text(answer, "file"));
+        if (answer.has("remark")) {
+            context.output().talk(UnitView.text(answer, "remark"));
+        }
+        Map<Path, UnitLog> files = new LinkedHashMap<>(Map.of(serving, new UnitLog(serving)));
+        if (follows) {
+            ENDINGS.forEach(ending -> files.computeIfAbsent(serving.resolveSibling(unit + ending), UnitLog::new));
+        }
+        logs.put(unit, files);
+        files.forEach((path, log) -> {
+            try {
+                if (!follows || Files.exists(path)) {
+                    write(unit, answer, log.tail(path.equals(serving) ? count : 0, follows));
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(path + ": " + FileProblem.reason(e), e);
+            }
+        });
+    }
+
+    private void printNew(String unit, JsonObject answer, int count) {
+        Map<Path, UnitLog> files = logs.get(unit);
+        if (files == null) {
+            printTail(unit, answer, count, true);
+            return;
+        }
+        List<String> lines =
+                files.values().stream().flatMap(log -> log.next().stream()).toList();
+        write(unit, answer, lines);
+    }
+
+    private void write(String unit, JsonObject answer, List<String> lines) {
+        HiddenValues hidden = new HiddenValues(UnitView.texts(answer, "hidden"));
+        String prefix = unit.equals(name) ? "" : unit + " | ";
+        if (!lines.isEmpty()) {
+            context.console()
+                    .data(lines.stream()
+                            .map(line -> prefix + TerminalText.line(hidden.hideIn(line)))
+                            .collect(Collectors.joining("\n")));
+        }
+    }
+
+    private JsonObject request() {
+        return new JsonFields().text("do", "log").text("unit", name).toObject();
+    }
+}
