@@ -11,6 +11,7 @@ import dev.muster.keeper.disk.ChecksummedFile;
 import dev.muster.keeper.jvm.AttachException;
 import dev.muster.keeper.jvm.AttachedJvm;
 import dev.muster.keeper.memory.FaultyService;
+import dev.muster.keeper.memory.HeapUser;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.TestSignals;
 import dev.muster.support.FreePorts;
@@ -168,6 +169,34 @@ final class MemoryRecoveryTest {
                 .last()
                 .asString()
                 .contains("OK: pid " + next + " serves with -Xmx56m, pid " + old);
+    }
+
+    @Tag("slow")
+    @Test
+    void probeThatFailsWhileTheKeeperMeasuresTheHeapShowsNoHang() throws Exception {
+        Path folder = host.manifests();
+        Path failsOnceForEachPause = host.script(
+                "probe",
+                "cd " + folder + "; n=$(grep -c 'Heap Inspection' pauses) || exit 0;"
+                        + " mkdir failed$n && exit 1; touch passed$n");
+        Path start = host.script(
+                "start",
+                "exec %s -Xmx64m -XX:+UseG1GC -Xlog:gc+start:%s/pauses -cp %s %s cache"
+                        .formatted(JAVA, folder, System.getProperty("java.class.path"), HeapUser.class.getName()));
+        host.unit(
+                "orders",
+                "kind: technical",
+                "argv: [" + start + "]",
+                "memory: {early: true}",
+                "alive: {exec: [" + failsOnceForEachPause + "], every: 100ms, timeout: 10s, failures: 1}");
+        host.start();
+        long pid = host.awaitReady("orders");
+
+        await().until(() -> Files.exists(folder.resolve("passed2"))
+                || !host.incidents("orders").isEmpty());
+
+        assertThat(host.incidents("orders")).isEmpty();
+        assertThat(host.pid("orders")).isEqualTo(pid);
     }
 
     /** The phases of the processes, and the parts of a replacement that the file has. */

@@ -34,11 +34,14 @@ public final class LeakDetector {
     private static final long MIN_BACKOFF_MILLIS = 10_000;
     private static final long MAX_BACKOFF_MILLIS = 600_000;
     private static final int GAP_PER_PAUSE = 10;
-    private static final long LONG_PAUSE_MILLIS = 3_000;
-    private static final long LARGE_HEAP_BYTES = 1L << 30;
+    /** Applies to the few pauses that {@link PauseLimit} allows while data grows. A leak would outrun a longer gap. */
+    private static final int GAP_PER_LIMITED_PAUSE = 2;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     private record Measurement(long millis, double live, double level, long softReferences) {}
+
+    private final PauseLimit pauses = new PauseLimit();
 
     /** The highest measurement since the live data last shrank. */
     private @Nullable Measurement peak;
@@ -51,7 +54,6 @@ public final class LeakDetector {
 
     private boolean grewSoftly;
     private boolean softCache;
-    private boolean longPause;
     private long fullCollections;
     private double trigger = SUSPICIOUS;
     private long notBefore = Long.MIN_VALUE;
@@ -61,6 +63,7 @@ public final class LeakDetector {
 
     /** Takes the newest sample, and returns whether a histogram is needed now. */
     public boolean needsHistogram(HeapSample sample) {
+        pauses.add(sample);
         forgetIfShrunk(sample.level());
         trigger = Math.max(SUSPICIOUS, Math.min(trigger, sample.level() + STEP));
         if (sample.collector() == HeapSample.Collector.CONCURRENT || softCache || leak.isPresent()) {
@@ -69,9 +72,10 @@ public final class LeakDetector {
         if (sample.level() < NEARLY_FULL) {
             fullCollections = sample.fullCollections();
         }
-        // A long pause is only imposed on a JVM that has such pauses anyway.
-        boolean affordable = !isExpensive(sample) || sample.fullCollections() > fullCollections;
-        return affordable && sample.millis() >= notBefore && (sample.level() >= trigger || sample.millis() >= followUp);
+        boolean due = sample.millis() >= followUp;
+        // A JVM with full collections of its own has such pauses anyway.
+        boolean affordable = pauses.allows(sample, due) || sample.fullCollections() > fullCollections;
+        return affordable && sample.millis() >= notBefore && (sample.level() >= trigger || due);
     }
 
     /**
@@ -82,11 +86,14 @@ public final class LeakDetector {
      * @param pauseMillis the duration of the command
      */
     public void measured(Optional<ClassHistogram> histogram, HeapSample after, long pauseMillis) {
-        longPause = pauseMillis > LONG_PAUSE_MILLIS;
         fullCollections = after.fullCollections();
-        OptionalLong next = histogram.isPresent() ? judge(measurement(histogram.get(), after)) : OptionalLong.empty();
+        Optional<Measurement> now = histogram.map(found -> measurement(found, after));
+        double step = pauses.applies(after) ? PauseLimit.STEP : STEP;
+        OptionalLong next = now.isPresent() ? judge(now.get(), step) : OptionalLong.empty();
+        pauses.measured(now.map(Measurement::live).orElse(0.0), grewSoftly, pauseMillis);
         trigger = Math.max(SUSPICIOUS, after.level() + STEP);
-        long gap = Math.max(MIN_GAP_MILLIS, GAP_PER_PAUSE * pauseMillis);
+        int gapPerPause = next.isPresent() && pauses.applies(after) ? GAP_PER_LIMITED_PAUSE : GAP_PER_PAUSE;
+        long gap = Math.max(MIN_GAP_MILLIS, gapPerPause * pauseMillis);
         if (next.isPresent()) {
             followUp = after.millis() + next.getAsLong();
             // A histogram shortly before the planned one would delay that one.
@@ -113,11 +120,9 @@ public final class LeakDetector {
         if (softCache) {
             return "no early detection, because soft references fill the heap; limit the size of that cache";
         }
-        return isExpensive(sample) ? "early detection only after full collections, because the heap is large" : "";
-    }
-
-    private boolean isExpensive(HeapSample sample) {
-        return longPause || sample.max() > LARGE_HEAP_BYTES;
+        return pauses.forbidsAll(sample)
+                ? "early detection only after full collections, because measuring this heap takes too long"
+                : "";
     }
 
     private static Measurement measurement(ClassHistogram histogram, HeapSample after) {
@@ -127,8 +132,8 @@ public final class LeakDetector {
         return new Measurement(after.millis(), live, level, histogram.softReferences());
     }
 
-    /** Returns the time until the next histogram; empty if the suspicion was unfounded. */
-    private OptionalLong judge(Measurement now) {
+    /** Returns the time until the next histogram, at least that for a growth by {@code step}; empty without growth. */
+    private OptionalLong judge(Measurement now, double step) {
         forgetIfShrunk(now.live());
         Measurement before = peak;
         if (before == null) {
@@ -156,7 +161,7 @@ public final class LeakDetector {
                     + Math.round(100 * now.live()) + "% in " + millis / 1000 + " s");
         }
         // Aims slightly above the threshold, so that the next histogram can decide.
-        return OptionalLong.of((long) (Math.max(STEP, NEARLY_FULL + GROWTH / 2 - now.level()) * millisPerHeap));
+        return OptionalLong.of((long) (Math.max(step, NEARLY_FULL + GROWTH / 2 - now.level()) * millisPerHeap));
     }
 
     private void forgetIfShrunk(double level) {

@@ -57,6 +57,7 @@ public record MemoryErrorBundle(
         texts.put("manifest.txt", manifest);
         watched.ifPresent(
                 found -> texts.putAll(found.heap().files(context.clock().instant())));
+        watched.ifPresent(found -> texts.putAll(found.leaks().files()));
         long pid = context.processes().isAlive(process) ? process.pid() : DiagnosedProcess.ENDED;
         DiagnosedProcess target =
                 new DiagnosedProcess(pid, console, true, Optional.of(log), newLog, texts, facts, secrets);
@@ -64,7 +65,7 @@ public record MemoryErrorBundle(
         try {
             new Diagnostics(context.clock(), System::nanoTime).collect(draft.folder(), target, archive::refusal);
             return largestClasses(draft.folder().resolve(Diagnostics.HISTOGRAM))
-                    .or(() -> watched.map(WatchedJvm::largestClasses))
+                    .or(() -> watched.flatMap(found -> found.leaks().largestClasses()))
                     .orElse("");
         } finally {
             jvm.cleanUp();

@@ -106,6 +106,11 @@ public final class MemoryWatch implements AutoCloseable {
         return ledger.take(this::facts, false);
     }
 
+    /** Whether the watch itself keeps the JVM from answering, by measuring its heap. That ends after about 30 s. */
+    public boolean pausesJvm() {
+        return jvm.filter(found -> found.leaks().pausesJvm()).isPresent();
+    }
+
     /** Like {@link #poll}, for a process that hangs. Reads log and counters now, and does not wait for the JVM. */
     public Observation examineHang() {
         if (currentHeap().isPresent()) {
@@ -135,7 +140,7 @@ public final class MemoryWatch implements AutoCloseable {
      * Collects a bundle and stores it. Blocks. A failure is only logged. Also works after {@link #close}, and after the
      * end of the JVM.
      *
-     * @return a text of at most 300 characters with the largest classes; empty if they are unknown
+     * @return a short text with the largest classes; empty if they are unknown
      */
     public String storeBundle(MemoryErrorBundle bundle, IncidentArchive archive) {
         runningBundles.incrementAndGet();

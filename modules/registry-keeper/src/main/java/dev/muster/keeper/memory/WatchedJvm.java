@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.keeper.memory;
 
-import dev.muster.keeper.heap.ClassHistogram;
 import dev.muster.keeper.heap.GcOverhead;
 import dev.muster.keeper.heap.HeapSample;
-import dev.muster.keeper.heap.LeakDetector;
 import dev.muster.keeper.jvm.AttachException;
 import dev.muster.keeper.jvm.AttachedJvm;
 import dev.muster.keeper.jvm.JvmFiles;
@@ -22,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Inspects one JVM periodically, and passes the findings to the ledger. The thread of the watch calls {@link #inspect}
@@ -36,13 +32,11 @@ final class WatchedJvm implements Closeable {
     private static final long COUNTER_SEARCH_MILLIS = 30_000;
     private static final long SILENT_MILLIS = 4_000;
     private static final long REFUSED_RETRY_MILLIS = 5_000;
-    private static final Duration HISTOGRAM_TIMEOUT = Duration.ofSeconds(30);
 
     /** The time that a program gets to print the stack trace of an error. */
     private static final Duration TRACE_DELAY = Duration.ofMillis(200);
 
     private static final Duration RECENT_LOG = Duration.ofSeconds(5);
-    private static final Logger LOG = LoggerFactory.getLogger(WatchedJvm.class);
 
     /**
      * What all JVMs below one root share.
@@ -63,7 +57,7 @@ final class WatchedJvm implements Closeable {
     private final AttachedJvm jvm;
     private final MemoryProbe probe;
     private final JvmHeap heap;
-    private final LeakDetector leaks = new LeakDetector();
+    private final LeakCheck leaks;
     private final boolean accessible;
     private final long foundMillis;
     private long nextQuestion = Long.MIN_VALUE;
@@ -73,7 +67,6 @@ final class WatchedJvm implements Closeable {
     private volatile Map<MemoryOption, Long> reportedSizes = Map.of();
     private volatile Map<MemoryOption, Long> visibleSizes = Map.of();
     private volatile String limitation = "";
-    private volatile String largestClasses = "";
     private volatile boolean settled;
 
     WatchedJvm(Context context, ProcessId process, boolean justStarted) {
@@ -84,6 +77,7 @@ final class WatchedJvm implements Closeable {
         this.jvm = new AttachedJvm(context.processes(), process, this::observe);
         this.probe = new MemoryProbe(jvm, ledger.begin(process), context.clock(), System::nanoTime);
         this.heap = new JvmHeap(process, context.millis());
+        this.leaks = new LeakCheck(jvm, heap, context.millis());
         this.foundMillis = context.millis().getAsLong();
     }
 
@@ -116,9 +110,8 @@ final class WatchedJvm implements Closeable {
                 && known.lastIndexOf("-XX:+DisableAttachMechanism") <= known.lastIndexOf("-XX:-DisableAttachMechanism");
     }
 
-    /** The largest classes in the histogram that showed a leak; possibly empty. */
-    String largestClasses() {
-        return largestClasses;
+    LeakCheck leaks() {
+        return leaks;
     }
 
     JvmFacts facts() {
@@ -192,7 +185,7 @@ final class WatchedJvm implements Closeable {
         if (!answer.errors().isEmpty()) {
             ledger.reportConfirmed(findSites(answer.errors()), heap::summary);
         } else if (context.early()) {
-            heap.latest().ifPresent(this::checkForLeak);
+            heap.latest().flatMap(leaks::check).ifPresent(growth -> ledger.reportLeak(growth, heap::summary));
         }
     }
 
@@ -240,31 +233,6 @@ final class WatchedJvm implements Closeable {
             }
         }
         return traces;
-    }
-
-    private void checkForLeak(HeapSample sample) {
-        if (leaks.needsHistogram(sample)) {
-            long start = now();
-            String output;
-            try {
-                output = jvm.run(ClassHistogram.COMMAND, HISTOGRAM_TIMEOUT);
-            } catch (IOException e) {
-                output = "";
-            }
-            long pause = now() - start;
-            heap.sample();
-            Optional<ClassHistogram> histogram = ClassHistogram.parse(output);
-            LOG.info(
-                    "measured the live data of process {} in {} ms: {}",
-                    process().pid(),
-                    pause,
-                    histogram.map(ClassHistogram::toString).orElse("no answer"));
-            leaks.measured(histogram, heap.latest().orElse(sample), pause);
-            largestClasses = leaks.leak().isPresent()
-                    ? histogram.map(ClassHistogram::largest).orElse("")
-                    : "";
-        }
-        leaks.leak().ifPresent(growth -> ledger.reportLeak(growth, heap::summary));
     }
 
     private String findLimitation() {

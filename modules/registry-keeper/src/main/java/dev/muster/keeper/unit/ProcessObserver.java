@@ -138,6 +138,11 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         }
     }
 
+    @Override
+    public boolean isPausedByKeeper() {
+        return watch != null && watch.pausesJvm();
+    }
+
     /** Writes the bundle of this process on a worker thread, and returns what it shows. */
     CompletableFuture<String> diagnose(Replacement replacement, MemoryIncident incident) {
         Manifest manifest = process.manifest();

@@ -39,6 +39,9 @@ final class UnitProbes {
 
         /** The process has failed its liveness probes. */
         void hung(String reason);
+
+        /** Whether the keeper itself keeps the process from answering, so that a failed probe shows no hang. */
+        boolean isPausedByKeeper();
     }
 
     UnitProbes(Manifest manifest, Consumer<ProcessBuilder> setup, KeeperContext context) {
@@ -68,7 +71,7 @@ final class UnitProbes {
                             () -> run(manifest.ready(), process, ports),
                             result -> listener.ready(!result.thresholdReached()));
                 }
-                alive.probeIfDue(now, () -> run(manifest.alive(), process, ports), result -> {
+                alive.probeIfDue(now, () -> isAlive(process, ports, listener), result -> {
                     if (result.thresholdReached()) {
                         listener.hung(describeHang(process));
                     }
@@ -76,6 +79,11 @@ final class UnitProbes {
             }
             case DOWN, DRAINING, STOPPING, HUNG -> {}
         }
+    }
+
+    private CompletableFuture<Boolean> isAlive(ProcessId process, Map<String, Integer> ports, Listener listener) {
+        return run(manifest.alive(), process, ports)
+                .thenApplyAsync(success -> success || listener.isPausedByKeeper(), context.loop());
     }
 
     private CompletableFuture<Boolean> run(Optional<Probe> probe, ProcessId process, Map<String, Integer> ports) {

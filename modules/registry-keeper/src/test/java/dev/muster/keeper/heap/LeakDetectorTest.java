@@ -18,6 +18,7 @@ final class LeakDetectorTest {
     private long max = 256 << 20;
     private DoubleUnaryOperator garbage = second -> 0;
     private DoubleUnaryOperator softReferences = second -> 500;
+    private long pauseMillis = 200;
     private int histograms;
 
     @ParameterizedTest
@@ -58,9 +59,61 @@ final class LeakDetectorTest {
         assertThat(detector.limitation(sample(0, 0, 0))).contains("soft references");
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 120, 300, 18", "2, 120, 1500, 15", "8, 120, 4000, 10", "2, 600, 1500, 60", "8, 3500, 4000, 100"})
+    void leakInALargeHeapIsReportedAfterFewPauses(long gibibytes, int seconds, long pause, int lead) {
+        max = gibibytes << 30;
+        pauseMillis = pause;
+        assertThat(firstReport(second -> 0.1 + 0.88 * second / seconds).orElseThrow())
+                .isBetween(seconds / 2, seconds - lead);
+        assertThat(histograms).isLessThanOrEqualTo(seconds == 120 ? 3 : 8);
+    }
+
     @Test
-    void largeHeapIsPausedOnlyAfterAFullCollectionOfItsOwn() {
-        max = 8L << 30;
+    void leakBesideALargeCacheIsReported() {
+        max = 2L << 30;
+        assertThat(firstReport(second -> 0.7 + 0.28 * Math.max(0, second - 1000) / 120)
+                        .orElseThrow())
+                .isBetween(1000, 1100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"steady, 2", "busy, 5", "old garbage, 4", "refilled cache, 4", "soft, 3"})
+    void healthyLargeHeapIsPausedOnlyAFewTimes(String kind, int mostPauses) {
+        max = 2L << 30;
+        Random random = new Random(1);
+        DoubleUnaryOperator live = switch (kind) {
+            case "steady" -> second -> 0.85;
+            case "busy" -> {
+                garbage = second -> random.nextDouble(0.2);
+                yield second -> 0.74 + random.nextDouble(0.02);
+            }
+            case "old garbage" -> {
+                garbage = second -> (second % 300) * 0.002;
+                yield second -> 0.2;
+            }
+            case "refilled cache" -> second -> 0.45 + (second % 300) * 0.001;
+            default -> {
+                softReferences = second -> 500 + 2 * second;
+                yield second -> 0.15 + (second % 120) * 0.007;
+            }
+        };
+        assertThat(firstReport(live)).isEmpty();
+        assertThat(histograms).isBetween(1, mostPauses);
+    }
+
+    @Test
+    void veryLongPauseIsNotRepeated() {
+        max = 2L << 30;
+        pauseMillis = 11_000;
+        assertThat(firstReport(second -> second / 3700)).isEmpty();
+        assertThat(histograms).isOne();
+        assertThat(detector.limitation(sample(0, 0, 0))).contains("takes too long");
+    }
+
+    @Test
+    void hugeHeapIsPausedOnlyAfterAFullCollectionOfItsOwn() {
+        max = 16L << 30;
         assertThat(detector.needsHistogram(sample(0, 0.5, 1))).isFalse();
         assertThat(detector.needsHistogram(sample(1, 0.9, 1))).isFalse();
         assertThat(detector.needsHistogram(sample(2, 0.9, 2))).isTrue();
@@ -88,7 +141,7 @@ final class LeakDetectorTest {
                 level = live.applyAsDouble(second);
                 ClassHistogram histogram =
                         new ClassHistogram((long) (level * max), (long) softReferences.applyAsDouble(second), "");
-                detector.measured(Optional.of(histogram), sample(second, level, ++histograms), 200);
+                detector.measured(Optional.of(histogram), sample(second, level, ++histograms), pauseMillis);
             }
             if (detector.leak().isPresent()) {
                 return OptionalInt.of(second);

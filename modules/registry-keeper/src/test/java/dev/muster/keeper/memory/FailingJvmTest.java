@@ -59,6 +59,20 @@ final class FailingJvmTest {
         }
     }
 
+    @Test
+    void bundleOfAnEndedJvmHasTheLastHistogram() throws IOException {
+        try (WatchedScript unit = new WatchedScript(folder, JDK, "exec java -Xmx64m -XX:+UseG1GC $MAIN cache")) {
+            await().until(unit.watch::pausesJvm);
+            await().until(() -> !unit.watch.pausesJvm());
+            unit.process.destroyForcibly();
+            assertThat(unit.awaitExit().errors()).isEmpty();
+            assertThat(unit.storeBundle())
+                    .startsWith("largest classes: byte[] ")
+                    .endsWith(" s earlier)");
+            assertThat(unit.bundleFile("earlier-class-histogram.txt")).content().contains("[B");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"-Xms64m -Xmx32m, true", "-Xss1k, true", "-Xmx900000g, true", "-Xunknown, false"})
     void refusedSizesAreNoMemoryError(String options, boolean refused) throws IOException {

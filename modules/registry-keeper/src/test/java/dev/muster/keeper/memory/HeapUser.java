@@ -29,6 +29,10 @@ public final class HeapUser {
             case "own-log" -> logError(args[1]);
             case "leak" -> fill(Integer.parseInt(args[1]), data -> data);
             case "soft" -> fill(Integer.parseInt(args[1]), SoftReference::new);
+            case "cache" -> {
+                KEPT.add(data(MAX * 4 / 5));
+                Thread.sleep(Long.MAX_VALUE);
+            }
             case "busy" -> work();
             case "thrash" -> thrash();
             default -> throw new IllegalArgumentException(args[0]);

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.heap;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Limits the histograms of a heap in which they cause long pauses. Each one needs a new high-water mark, either of the
+ * counters or of the live data in the previous histogram. The marks never fall, so the pauses end for a JVM whose data
+ * stays within any bound. All levels are parts of the maximum heap size. Not thread-safe.
+ */
+final class PauseLimit {
+    /** The growth that justifies a further pause. */
+    static final double STEP = 0.05;
+
+    private static final double STEP_AFTER_SOFT_GROWTH = 0.15;
+    private static final double FIRST_FLOOR = 0.40;
+    private static final long FLOOR_MILLIS = 10_000;
+    private static final long LONG_PAUSE_MILLIS = 3_000;
+    private static final long MAX_PAUSE_MILLIS = 10_000;
+    private static final long LARGE_HEAP_BYTES = 1L << 30;
+    private static final long MAX_HEAP_BYTES = 8L << 30;
+
+    private final Deque<HeapSample> recent = new ArrayDeque<>();
+    private double requiredFloor = FIRST_FLOOR;
+    private double mostLive;
+    private boolean mayFollowUp;
+    private long lastPauseMillis;
+
+    /** Adds the newest sample. */
+    void add(HeapSample sample) {
+        recent.add(sample);
+        while (sample.millis() - recent.getFirst().millis() > FLOOR_MILLIS) {
+            recent.removeFirst();
+        }
+    }
+
+    /** Whether a histogram of this heap causes a long pause. */
+    boolean applies(HeapSample sample) {
+        return lastPauseMillis > LONG_PAUSE_MILLIS || sample.max() > LARGE_HEAP_BYTES;
+    }
+
+    /** Whether the pause is so long that no growth justifies it. */
+    boolean forbidsAll(HeapSample sample) {
+        return lastPauseMillis > MAX_PAUSE_MILLIS || sample.max() > MAX_HEAP_BYTES;
+    }
+
+    /** Whether a histogram may be taken now. {@code followUp} says that the previous one has called for it. */
+    boolean allows(HeapSample sample, boolean followUp) {
+        return !applies(sample) || (!forbidsAll(sample) && ((followUp && mayFollowUp) || floor() >= requiredFloor));
+    }
+
+    /** Records a histogram. {@code live} is 0 if the JVM did not answer. */
+    void measured(double live, boolean grewSoftly, long pauseMillis) {
+        lastPauseMillis = pauseMillis;
+        mayFollowUp = live > mostLive && !grewSoftly;
+        mostLive = Math.max(mostLive, live);
+        double step = grewSoftly ? STEP_AFTER_SOFT_GROWTH : STEP;
+        requiredFloor = Math.max(requiredFloor, Math.max(floor(), live) + step);
+    }
+
+    /** The lowest recent level, which excludes the garbage that a busy JVM collects by itself. */
+    private double floor() {
+        return recent.stream().mapToDouble(HeapSample::level).min().orElse(0);
+    }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.memory;
+
+import dev.muster.keeper.heap.ClassHistogram;
+import dev.muster.keeper.heap.HeapSample;
+import dev.muster.keeper.heap.LeakDetector;
+import dev.muster.keeper.jvm.AttachedJvm;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the class histograms that the {@link LeakDetector} of one JVM asks for, and keeps the last one for the bundle.
+ * The thread of the watch calls {@link #check} and {@link #limitation}; any thread may call the other methods.
+ */
+final class LeakCheck {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** The time after a pause in which a JVM answers the requests that have waited. */
+    private static final long RECOVERY_MILLIS = 1_000;
+
+    private static final int KEPT_LINES = 200;
+    private static final Logger LOG = LoggerFactory.getLogger(LeakCheck.class);
+
+    private record Histogram(long millis, String firstLines, String largest) {}
+
+    private final AttachedJvm jvm;
+    private final JvmHeap heap;
+    private final LongSupplier millis;
+    private final LeakDetector detector = new LeakDetector();
+    private volatile Optional<Histogram> last = Optional.empty();
+    private volatile long pausedUntil = Long.MIN_VALUE;
+
+    LeakCheck(AttachedJvm jvm, JvmHeap heap, LongSupplier millis) {
+        this.jvm = jvm;
+        this.heap = heap;
+        this.millis = millis;
+    }
+
+    /** Takes the newest sample, and returns the evidence of a leak. May block for seconds. */
+    Optional<String> check(HeapSample sample) {
+        if (detector.needsHistogram(sample)) {
+            measure(sample);
+        }
+        return detector.leak();
+    }
+
+    /** See {@link LeakDetector#limitation}. */
+    String limitation(HeapSample sample) {
+        return detector.limitation(sample);
+    }
+
+    /** Whether a histogram stops the JVM now, or has just done so. */
+    boolean pausesJvm() {
+        return millis.getAsLong() < pausedUntil;
+    }
+
+    /** The largest classes in the last histogram, with its age. */
+    Optional<String> largestClasses() {
+        return last.map(histogram -> histogram.largest() + " (" + age(histogram) + ")");
+    }
+
+    /** The files for a bundle by their names. */
+    Map<String, String> files() {
+        return last.map(histogram ->
+                        Map.of("earlier-class-histogram.txt", age(histogram) + "\n" + histogram.firstLines()))
+                .orElse(Map.of());
+    }
+
+    private String age(Histogram histogram) {
+        return "measured " + (millis.getAsLong() - histogram.millis()) / 1000 + " s earlier";
+    }
+
+    private void measure(HeapSample before) {
+        long start = millis.getAsLong();
+        pausedUntil = start + TIMEOUT.toMillis();
+        String output = requestHistogram();
+        long end = millis.getAsLong();
+        pausedUntil = end + RECOVERY_MILLIS;
+        heap.sample();
+        Optional<ClassHistogram> histogram = ClassHistogram.parse(output);
+        LOG.info(
+                "measured the live data of process {} in {} ms: {}",
+                jvm.process().pid(),
+                end - start,
+                histogram.map(ClassHistogram::toString).orElse("no answer"));
+        detector.measured(histogram, heap.latest().orElse(before), end - start);
+        if (histogram.isPresent()) {
+            String firstLines = output.lines().limit(KEPT_LINES).collect(Collectors.joining("\n", "", "\n"));
+            last = Optional.of(new Histogram(end, firstLines, histogram.get().largest()));
+        }
+    }
+
+    private String requestHistogram() {
+        try {
+            return jvm.run(ClassHistogram.COMMAND, TIMEOUT);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}
