@@ -16,6 +16,7 @@ import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.mapping.Pages;
 import dev.muster.client.internal.session.PendingRead;
 import dev.muster.encoded.v1.EncodedLookupResponse;
 import dev.muster.v1.ListServicesRequest;
@@ -27,10 +28,12 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Reads services and their instances at the leader or at any node. Thread-safe. */
 final class GrpcReads {
+    private static final int PAGE_SIZE = 1_000;
     private static final MethodDescriptor<LookupRequest, EncodedLookupResponse> LOOKUP =
             MessageMapper.withResponseType(RegistryGrpc.getLookupMethod(), EncodedLookupResponse.getDefaultInstance());
 
@@ -139,8 +142,8 @@ final class GrpcReads {
     /** Returns the services of a query. All pages of a past moment are from the same revision. */
     Stream<ServiceSummary> services(ServiceQuery query) {
         SelectorFallback fallback = new SelectorFallback(query.selector());
-        ListServicesRequest.Builder next = MessageMapper.listServices(query).setPageSize(PagedServices.PAGE_SIZE);
-        return PagedServices.stream(token -> {
+        ListServicesRequest.Builder next = MessageMapper.listServices(query).setPageSize(PAGE_SIZE);
+        Function<String, ListServicesResponse> fetch = token -> {
             ListServicesResponse page = blocking.awaitRead(calls.read(
                     RegistryGrpc.getListServicesMethod(),
                     next.setPageToken(token).build()));
@@ -150,7 +153,9 @@ final class GrpcReads {
             return query.selector().isEmpty() || page.hasSelector()
                     ? page
                     : fallback.select(page, service -> allInstances(service, next));
-        });
+        };
+        return Pages.stream(fetch, ListServicesResponse::getServicesList, ListServicesResponse::getNextPageToken)
+                .map(MessageMapper::summary);
     }
 
     private LookupResult allInstances(dev.muster.v1.ServiceSummary service, ListServicesRequestOrBuilder list) {

@@ -10,6 +10,7 @@ import dev.muster.client.internal.event.EventMapper;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.mapping.InstanceMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.mapping.Pages;
 import dev.muster.status.Trouble;
 import dev.muster.v1.AcknowledgeLossesRequest;
 import dev.muster.v1.Coverage;
@@ -26,7 +27,6 @@ import dev.muster.v1.ListLossesResponse;
 import dev.muster.v1.LostInstance;
 import dev.muster.v1.NameCount;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -128,12 +128,8 @@ public final class GrpcFleetAdmin implements FleetAdmin {
     /** Pages can come from different nodes, so the latest gap of all counts. */
     private static <M, T> Report<T> readAll(
             ToLongFunction<M> rank, Function<M, T> convert, Function<String, Page<M>> read) {
-        Page<M> last = read.apply("");
-        List<Page<M>> pages = new ArrayList<>(List.of(last));
-        while (!last.next().isEmpty()) {
-            last = read.apply(last.next());
-            pages.add(last);
-        }
+        List<Page<M>> pages =
+                Pages.stream(read, page -> List.of(page), Page::next).toList();
         return new Report<>(
                 MessageMapper.position(pages.get(0).header()),
                 pages.stream()

@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
 
 /** Converts events between the API types and the protobuf messages. Stateless. */
 public final class EventMapper {
+    private static final int PAGE_SIZE = 500;
     private static final String PREFIX = "EVENT_TYPE_";
 
     /** Both enums use the same names. */
@@ -125,7 +126,7 @@ public final class EventMapper {
                 .setFilter(filter(query, defaultNamespace))
                 .setFromSequence(query.fromSequence())
                 .setNewestFirst(query.newestFirst())
-                .setPageSize(EventPages.PAGE_SIZE)
+                .setPageSize(PAGE_SIZE)
                 .setPageToken(pageToken)
                 .setRead(MessageMapper.read(query.consistency()))
                 .build();

@@ -13,8 +13,10 @@ import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.Pages;
 import dev.muster.v1.AppendEventRequest;
 import dev.muster.v1.EventsGrpc;
+import dev.muster.v1.ListEventsResponse;
 import dev.muster.v1.Pair;
 import dev.muster.v1.PairPart;
 import dev.muster.v1.Request;
@@ -70,8 +72,10 @@ public final class GrpcEventLog implements EventLog {
     @Override
     public Stream<RegistryEvent> list(EventQuery query) {
         Objects.requireNonNull(query, "query");
-        return EventPages.stream(token ->
-                blocking.awaitRead(calls.read(EventsGrpc.getListMethod(), EventMapper.list(query, namespace, token))));
+        Function<String, ListEventsResponse> fetch = token ->
+                blocking.awaitRead(calls.read(EventsGrpc.getListMethod(), EventMapper.list(query, namespace, token)));
+        return Pages.stream(fetch, ListEventsResponse::getEventsList, ListEventsResponse::getNextPageToken)
+                .map(EventMapper::event);
     }
 
     @Override
