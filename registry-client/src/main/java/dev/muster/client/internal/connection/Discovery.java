@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Learns the members of the cluster, so that the client continues when its configured nodes are gone.
@@ -50,7 +49,7 @@ public final class Discovery {
 
     private Duration interval = MAX_INTERVAL;
     private boolean requestPending;
-    private EventLoop.@Nullable Timer timer;
+    private EventLoop.Timer timer = EventLoop.Timer.NONE;
     private boolean closed;
 
     public Discovery(EventLoop loop, NodePool nodePool, UnaryCalls calls, RandomGenerator random) {
@@ -81,20 +80,14 @@ public final class Discovery {
     /** Stops all requests. */
     public void close() {
         closed = true;
-        cancel();
+        timer.cancel();
     }
 
     private void schedule() {
-        cancel();
+        timer.cancel();
         if (!closed && !requestPending) {
             timer = LagAwareTimer.start(
                     loop, interval.plusNanos(random.nextLong(interval.toNanos())), this::requestMembers);
-        }
-    }
-
-    private void cancel() {
-        if (timer != null) {
-            timer.cancel();
         }
     }
 

@@ -54,9 +54,9 @@ final class HedgedCall<R> {
     private final List<CompletableFuture<?>> steps = new ArrayList<>();
 
     private final Traffic traffic = new Traffic(this::attemptAtHome);
-    private EventLoop.Timer dueTimer = () -> {};
+    private EventLoop.Timer dueTimer = EventLoop.Timer.NONE;
     private String nextAddress;
-    private EventLoop.Timer nextAttempt = () -> {};
+    private EventLoop.Timer nextAttempt = EventLoop.Timer.NONE;
     private String problem;
     private int attempts;
     private boolean metOtherCluster;

@@ -37,7 +37,7 @@ public final class NodePool {
     private final TlsMismatch tlsMismatch;
     private final Map<Route, NodeChannels> openChannels = new LinkedHashMap<>();
     private final List<ManagedChannel> closingChannels = new ArrayList<>();
-    private EventLoop.Timer timer = () -> {};
+    private EventLoop.Timer timer = EventLoop.Timer.NONE;
     private boolean started;
     private boolean closed;
 

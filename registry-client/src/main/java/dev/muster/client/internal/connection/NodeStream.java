@@ -30,7 +30,7 @@ public final class NodeStream<Q, R> {
     private final BiConsumer<NodeStream<Q, R>, CallFailure> onEnd;
     private Runnable onWritable = () -> {};
     private @Nullable ClientCallStreamObserver<Q> call;
-    private EventLoop.@Nullable Timer silenceTimer;
+    private EventLoop.Timer silenceTimer = EventLoop.Timer.NONE;
     private Duration extension = Duration.ZERO;
     private boolean ended;
 
@@ -90,7 +90,7 @@ public final class NodeStream<Q, R> {
 
     /** Ends the stream as failed unless a frame arrives in time, by a {@link LagAwareTimer}. Replaces an earlier limit. */
     public void expectFrameWithin(Duration time) {
-        cancelSilenceTimer();
+        silenceTimer.cancel();
         if (!ended) {
             silenceTimer = LagAwareTimer.start(loop, time, () -> frameOverdue(time));
         }
@@ -147,15 +147,8 @@ public final class NodeStream<Q, R> {
     private boolean markEnded() {
         boolean wasOpen = !ended;
         ended = true;
-        cancelSilenceTimer();
+        silenceTimer.cancel();
         return wasOpen;
-    }
-
-    private void cancelSilenceTimer() {
-        if (silenceTimer != null) {
-            silenceTimer.cancel();
-            silenceTimer = null;
-        }
     }
 
     /** Receives calls on gRPC's thread and passes them to the event loop. */
@@ -175,7 +168,7 @@ public final class NodeStream<Q, R> {
         public void onNext(R frame) {
             loop.execute(() -> {
                 if (!ended) {
-                    cancelSilenceTimer();
+                    silenceTimer.cancel();
                     hasProgress = false;
                     onFrame.accept(NodeStream.this, frame);
                     extension = Duration.ZERO;

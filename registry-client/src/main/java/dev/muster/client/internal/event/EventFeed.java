@@ -48,7 +48,7 @@ final class EventFeed implements EventStream {
     private ByteString receivedToken;
     private volatile ByteString deliveredToken;
     private @Nullable NodeStream<TailEventsRequest, TailEventsResponse> stream;
-    private EventLoop.@Nullable Timer retryTimer;
+    private EventLoop.Timer retryTimer = EventLoop.Timer.NONE;
     private boolean finished;
 
     EventFeed(
@@ -94,7 +94,6 @@ final class EventFeed implements EventStream {
 
     void start() {
         if (!finished) {
-            retryTimer = null;
             NodeStream<TailEventsRequest, TailEventsResponse> next =
                     new NodeStream<>(loop, nodePool.route(nodePool.home()), this::frameReceived, this::streamEnded);
             stream = next;
@@ -118,9 +117,7 @@ final class EventFeed implements EventStream {
             return;
         }
         finished = true;
-        if (retryTimer != null) {
-            retryTimer.cancel();
-        }
+        retryTimer.cancel();
         if (stream != null) {
             stream.cancel();
         }

@@ -51,7 +51,10 @@ public interface EventLoop {
 
     /** A scheduled task. */
     interface Timer {
-        /** Prevents the task from running. */
+        /** Stands for a task that has not been scheduled. */
+        Timer NONE = () -> {};
+
+        /** Prevents the task from running. Does nothing if the task has run or was cancelled. */
         void cancel();
     }
 }

@@ -25,7 +25,7 @@ public final class LagAwareTimer implements EventLoop.Timer {
     private final Duration delay;
     private final Runnable task;
     private final long latestNanos;
-    private EventLoop.Timer current = () -> {};
+    private EventLoop.Timer current = EventLoop.Timer.NONE;
 
     private LagAwareTimer(EventLoop loop, Duration delay, Runnable task) {
         this.loop = loop;

@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NettyEventLoop implements EventLoop {
     private static final Logger LOG = LoggerFactory.getLogger(NettyEventLoop.class);
-    private static final Timer NO_TIMER = () -> {};
 
     private final EventLoopGroup group = group("muster-client-io");
     private final EventExecutor thread = group.next();
@@ -71,7 +70,7 @@ public final class NettyEventLoop implements EventLoop {
             return () -> timer.cancel(false);
         } catch (RejectedExecutionException e) {
             LOG.debug("a timer was scheduled after the client was closed", e);
-            return NO_TIMER;
+            return Timer.NONE;
         }
     }
 

@@ -78,7 +78,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
 
     private int attempt;
     private @Nullable PendingWrite pendingRegistration;
-    private EventLoop.@Nullable Timer retryTimer;
+    private EventLoop.Timer retryTimer = EventLoop.Timer.NONE;
 
     private volatile State state = State.REGISTERING;
     private volatile Claim claim;
@@ -291,7 +291,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
     }
 
     private void sendRegistration() {
-        cancelRetry();
+        retryTimer.cancel();
         isRemoved = false;
         int thisAttempt = ++attempt;
         cancelUnsentRegistration();
@@ -499,7 +499,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
     }
 
     private void setFinalState(State last, MusterException cause) {
-        cancelRetry();
+        retryTimer.cancel();
         setState(last);
         desired.end(cause);
         acceptance.completeExceptionally(cause);
@@ -517,13 +517,6 @@ final class MaintainedRegistration implements Registration, SessionListener {
         if (state != next) {
             state = next;
             listeners.publish(next);
-        }
-    }
-
-    private void cancelRetry() {
-        if (retryTimer != null) {
-            retryTimer.cancel();
-            retryTimer = null;
         }
     }
 }

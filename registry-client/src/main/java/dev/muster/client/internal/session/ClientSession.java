@@ -91,7 +91,7 @@ public final class ClientSession {
 
     private Phase phase = Phase.IDLE;
     private @Nullable NodeStream<ClientFrame, EncodedServerFrame> stream;
-    private EventLoop.@Nullable Timer retryTimer;
+    private EventLoop.Timer retryTimer = EventLoop.Timer.NONE;
     private long id;
     private long generation;
     /** Whether no caller waited when the current pause began. */
@@ -221,7 +221,7 @@ public final class ClientSession {
     public void close() {
         acceptRequests();
         phase = Phase.CLOSED;
-        cancel(retryTimer);
+        retryTimer.cancel();
         router.ended(traffic);
         credentialExpiry.close();
         monitor.closed(ConnectionMonitor.Stream.SESSION);
@@ -290,7 +290,7 @@ public final class ClientSession {
     // ---- streams ----------------------------------------------------------------------------------------------------
 
     private void connect() {
-        cancel(retryTimer);
+        retryTimer.cancel();
         phase = Phase.CONNECTING;
         Route route = router.routeSession(traffic);
         generation = id == 0 ? 1 : generation + 1;
@@ -465,7 +465,7 @@ public final class ClientSession {
             acceptRequests();
         });
         if (!requests.hasUnsentWrites() && listeners.isEmpty()) {
-            cancel(retryTimer);
+            retryTimer.cancel();
             phase = Phase.IDLE;
             router.ended(traffic);
             monitor.closed(ConnectionMonitor.Stream.SESSION);
@@ -531,11 +531,5 @@ public final class ClientSession {
         }
         backoff.reset();
         connect();
-    }
-
-    private static void cancel(EventLoop.@Nullable Timer timer) {
-        if (timer != null) {
-            timer.cancel();
-        }
     }
 }

@@ -22,7 +22,7 @@ final class CredentialExpiry {
 
     private final EventLoop loop;
     private final Consumer<Duration> warning;
-    private EventLoop.@Nullable Timer timer;
+    private EventLoop.Timer timer = EventLoop.Timer.NONE;
     private long expiryNanos;
     /** The next warning is due when less time remains. */
     private Duration threshold = FIRST_WARNING;
@@ -60,10 +60,7 @@ final class CredentialExpiry {
     }
 
     void close() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
+        timer.cancel();
     }
 
     private void check() {

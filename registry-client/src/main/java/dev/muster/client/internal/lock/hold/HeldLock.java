@@ -61,9 +61,9 @@ public final class HeldLock implements MusterLock {
     /** Completes when all changes of the end have ended that were asked for. */
     private CompletableFuture<Void> moves = CompletableFuture.completedFuture(null);
 
-    private EventLoop.Timer expiry = () -> {};
-    private EventLoop.Timer nextRenewal = () -> {};
-    private EventLoop.Timer nextMove = () -> {};
+    private EventLoop.Timer expiry = EventLoop.Timer.NONE;
+    private EventLoop.Timer nextRenewal = EventLoop.Timer.NONE;
+    private EventLoop.Timer nextMove = EventLoop.Timer.NONE;
 
     /**
      * Creates a lock, which {@link #start} begins to hold.

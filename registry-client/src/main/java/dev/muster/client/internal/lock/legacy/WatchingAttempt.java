@@ -53,7 +53,7 @@ public final class WatchingAttempt implements Attempt {
 
     private final long begin;
 
-    private EventLoop.Timer next = () -> {};
+    private EventLoop.Timer next = EventLoop.Timer.NONE;
     private boolean trying;
     private CompletableFuture<?> preparation = CompletableFuture.completedFuture(null);
 
