@@ -51,7 +51,6 @@ import dev.muster.client.internal.lock.GrpcLocks;
 import dev.muster.client.internal.lock.hold.LockContext;
 import dev.muster.client.internal.lock.legacy.InstanceLockAdmin;
 import dev.muster.client.internal.lock.legacy.LockInstances;
-import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
@@ -119,7 +118,6 @@ public final class GrpcClient implements MusterClient {
     private final ClientOptions options;
     private final EventLoop loop;
     private final BlockingCalls blocking;
-    private final RandomGenerator random;
     private final Worker callbacks;
     private final Worker disk;
     private final NodePool nodePool;
@@ -158,7 +156,6 @@ public final class GrpcClient implements MusterClient {
         this.options = options;
         this.loop = loop;
         this.blocking = new BlockingCalls(loop, options.requestTimeout());
-        this.random = random;
         callbacks = loop.newWorker("muster-client-callbacks");
         disk = loop.newWorker("muster-client-disk");
         Probes probes = new Probes(loop, options.clientName(), this::home);
@@ -173,27 +170,25 @@ public final class GrpcClient implements MusterClient {
                 home,
                 monitor,
                 options,
-                random,
                 calls.attemptTimeout(),
                 reads::lookupAtAnyNode,
                 this::membersConfirmed);
         registrations = new GrpcRegistrations(options, loop, blocking, session, random, callbacks);
         discovery = new Discovery(loop, nodePool, calls, random);
-        watchStream = new WatchStream(loop, nodePool, calls, home, monitor, options.clientName(), backoff());
+        watchStream = new WatchStream(loop, nodePool, calls, home, monitor, options.clientName());
 
         diskCache =
                 options.diskCache().map(folder -> new DiskCache(folder, disk)).orElse(null);
         keyspaces = new GrpcKeyspaces(calls, blocking);
         cluster = new GrpcClusterAdmin(calls, blocking, options.endpoints());
         access = new GrpcAccessAdmin(calls, blocking, cluster::members);
-        events = new GrpcEventLog(
-                loop, blocking, nodePool, calls, callbacks, random, options.namespace(), this::submitWrite);
+        events = new GrpcEventLog(loop, blocking, nodePool, calls, callbacks, options.namespace(), this::submitWrite);
         locks = new GrpcLocks(
                 new LockContext(loop, calls, home, blocking, random, options.requestTimeout()),
                 options.clientName(),
                 unique,
                 name -> view(LockInstances.NAMESPACE, name, null, loop::execute));
-        backups = new GrpcBackups(loop, blocking, nodePool, options.requestTimeout(), random);
+        backups = new GrpcBackups(loop, blocking, nodePool, options.requestTimeout());
     }
 
     /** Creates a client with its own threads and connections. */
@@ -225,11 +220,6 @@ public final class GrpcClient implements MusterClient {
             certificates.check();
             checkHourly(loop, certificates);
         });
-    }
-
-    /** Creates a backoff for calls that can use any node. */
-    private Backoff backoff() {
-        return new Backoff(random, () -> nodePool.addresses().size());
     }
 
     /** Returns the addresses of the nodes that this client may use. */

@@ -28,7 +28,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
 
 /**
  * Reads backups from any node by streaming calls.
@@ -41,20 +40,13 @@ public final class GrpcBackups implements Backups {
     private final BlockingCalls blocking;
     private final NodePool nodePool;
     private final Duration messageTimeout;
-    private final RandomGenerator random;
 
     /** {@code messageTimeout} limits the wait for each message. */
-    public GrpcBackups(
-            EventLoop loop,
-            BlockingCalls blocking,
-            NodePool nodePool,
-            Duration messageTimeout,
-            RandomGenerator random) {
+    public GrpcBackups(EventLoop loop, BlockingCalls blocking, NodePool nodePool, Duration messageTimeout) {
         this.loop = loop;
         this.blocking = blocking;
         this.nodePool = nodePool;
         this.messageTimeout = messageTimeout;
-        this.random = random;
     }
 
     @Override
@@ -64,7 +56,7 @@ public final class GrpcBackups implements Backups {
         SaveBackupRequest request = SaveBackupRequest.newBuilder()
                 .setRead(MessageMapper.read(consistency))
                 .build();
-        Backoff backoff = new Backoff(random, () -> nodePool.addresses().size());
+        Backoff backoff = nodePool.newBackoff();
         long startNanos = loop.nanoTime();
         for (int attempts = 1; true; attempts++) {
             Node node = blocking.awaitRead(selectNode());
@@ -116,7 +108,7 @@ public final class GrpcBackups implements Backups {
     public void follow(byte[] token, Follower follower) {
         Objects.requireNonNull(token, "token");
         Objects.requireNonNull(follower, "follower");
-        Backoff backoff = new Backoff(random, () -> nodePool.addresses().size());
+        Backoff backoff = nodePool.newBackoff();
         ByteString resumeToken = ByteString.copyFrom(token);
         boolean active = true;
         while (active) {

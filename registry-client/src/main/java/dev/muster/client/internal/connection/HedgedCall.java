@@ -71,7 +71,6 @@ final class HedgedCall<R> {
             EventLoop loop,
             NodePool nodePool,
             UnaryCalls calls,
-            Backoff backoff,
             Function<UnaryCalls.Node, CompletableFuture<R>> operation,
             Supplier<Optional<CompletableFuture<?>>> outage,
             Plan plan,
@@ -79,7 +78,7 @@ final class HedgedCall<R> {
         this.loop = loop;
         this.nodePool = nodePool;
         this.calls = calls;
-        this.backoff = backoff;
+        this.backoff = nodePool.newBackoff();
         this.operation = operation;
         this.outage = outage;
         this.plan = plan;

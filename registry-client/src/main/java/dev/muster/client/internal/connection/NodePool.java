@@ -2,6 +2,7 @@
 package dev.muster.client.internal.connection;
 
 import dev.muster.client.MusterException;
+import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.LagAwareTimer;
 import dev.muster.client.internal.mapping.ErrorMapper;
@@ -31,6 +32,7 @@ public final class NodePool {
 
     private final Function<String, ManagedChannel> channelFactory;
     private final EventLoop loop;
+    private final RandomGenerator random;
     private final Probes probes;
     private final Runnable refreshMembers;
     private final Router router;
@@ -51,6 +53,7 @@ public final class NodePool {
             Runnable refreshMembers) {
         this.channelFactory = channelFactory;
         this.loop = loop;
+        this.random = random;
         this.probes = probes;
         this.refreshMembers = refreshMembers;
         this.router = new Router(endpoints, loop::nanoTime, random, new RouterActions());
@@ -64,6 +67,11 @@ public final class NodePool {
     /** See {@link Nodes#addresses}. Thread-safe. */
     public List<String> addresses() {
         return router.nodes().addresses();
+    }
+
+    /** Creates a backoff for attempts that go to one node after the other. Thread-safe. */
+    public Backoff newBackoff() {
+        return new Backoff(random, () -> addresses().size());
     }
 
     /** Returns the node for new streams and calls. */

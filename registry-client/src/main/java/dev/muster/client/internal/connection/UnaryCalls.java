@@ -64,7 +64,6 @@ public final class UnaryCalls {
     private final EventLoop loop;
     private final NodePool nodePool;
     private final Duration timeout;
-    private final RandomGenerator random;
     private final ClusterIdentityCheck guard;
     private final LeaderCalls leader;
     private final DirectWrites writes;
@@ -98,7 +97,6 @@ public final class UnaryCalls {
         this.nodePool = nodePool;
         this.router = nodePool.router();
         this.timeout = timeout;
-        this.random = random;
         this.leader = new LeaderCalls(loop, nodePool, this, guard);
         this.writes = new DirectWrites(loop, this, timeout, random);
     }
@@ -221,7 +219,7 @@ public final class UnaryCalls {
             return CompletableFuture.failedFuture(ErrorMapper.clientClosed());
         }
         CompletableFuture<R> result = new CompletableFuture<>();
-        HedgedCall<R> hedged = new HedgedCall<>(loop, nodePool, this, backoff(), operation, outage, plan, result);
+        HedgedCall<R> hedged = new HedgedCall<>(loop, nodePool, this, operation, outage, plan, result);
         hedgedCalls.add(hedged);
         Futures.whenDone(result, (value, failure) -> hedgedCalls.remove(hedged));
         hedged.start();
@@ -251,10 +249,6 @@ public final class UnaryCalls {
         return start(call);
     }
 
-    private Backoff backoff() {
-        return new Backoff(random, () -> nodePool.addresses().size());
-    }
-
     /** Fails all unanswered calls. Called on the event loop. */
     public void close() {
         closed = true;
@@ -275,7 +269,7 @@ public final class UnaryCalls {
         private final @Nullable String fixedAddress;
         private final CompletableFuture<R> answer = new CompletableFuture<>();
         private final long deadline;
-        private final Backoff backoff = backoff();
+        private final Backoff backoff = nodePool.newBackoff();
         private WriteAttempts write = WriteAttempts.single();
         private boolean isStep;
         private boolean waits;

@@ -57,14 +57,13 @@ final class EventFeed implements EventStream {
             EventLoop loop,
             NodePool nodePool,
             Executor callbacks,
-            Backoff backoff,
             Consumer<EventFeed> onEnd) {
         this.request = request;
         this.listener = listener;
         this.loop = loop;
         this.nodePool = nodePool;
         this.callbacks = callbacks;
-        this.backoff = backoff;
+        this.backoff = nodePool.newBackoff();
         this.onEnd = onEnd;
         this.receivedToken = request.getResumeToken();
         this.deliveredToken = request.getResumeToken();

@@ -9,7 +9,6 @@ import dev.muster.client.InstanceKey;
 import dev.muster.client.RegistryEvent;
 import dev.muster.client.internal.connection.NodePool;
 import dev.muster.client.internal.connection.UnaryCalls;
-import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
@@ -31,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Access to the event log: reads and subscriptions use any node, new events are writes of the session. Thread-safe. */
@@ -41,7 +39,6 @@ public final class GrpcEventLog implements EventLog {
     private final NodePool nodePool;
     private final UnaryCalls calls;
     private final Executor callbacks;
-    private final RandomGenerator random;
     private final String namespace;
     private final Function<Request.Builder, CompletableFuture<Result>> sessionWriter;
     /** This field and those below are confined to the event loop. */
@@ -56,7 +53,6 @@ public final class GrpcEventLog implements EventLog {
             NodePool nodePool,
             UnaryCalls calls,
             Executor callbacks,
-            RandomGenerator random,
             String namespace,
             Function<Request.Builder, CompletableFuture<Result>> sessionWriter) {
         this.loop = loop;
@@ -64,7 +60,6 @@ public final class GrpcEventLog implements EventLog {
         this.nodePool = nodePool;
         this.calls = calls;
         this.callbacks = callbacks;
-        this.random = random;
         this.namespace = namespace;
         this.sessionWriter = sessionWriter;
     }
@@ -83,14 +78,8 @@ public final class GrpcEventLog implements EventLog {
         Objects.requireNonNull(query, "query");
         Objects.requireNonNull(listener, "listener");
         TailEventsRequest request = EventMapper.tail(query, namespace);
-        EventFeed feed = new EventFeed(
-                request,
-                listener,
-                loop,
-                nodePool,
-                callbacks,
-                new Backoff(random, () -> nodePool.addresses().size()),
-                feeds::remove);
+        EventFeed feed = new EventFeed(request, listener, loop, nodePool, callbacks, feeds::remove);
+
         loop.execute(() -> {
             if (closed) {
                 feed.failClosed();

@@ -39,7 +39,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,7 +129,6 @@ public final class ClientSession {
             HomeCluster cluster,
             ConnectionMonitor monitor,
             ClientOptions options,
-            RandomGenerator random,
             Duration readTimeout,
             Consumer<PendingRead> readFallback,
             Consumer<List<Member>> onMembers) {
@@ -141,7 +139,7 @@ public final class ClientSession {
         this.router = nodePool.router();
         this.credentialExpiry = new CredentialExpiry(loop, CredentialExpiry::log);
         this.options = options;
-        this.backoff = new Backoff(random, () -> nodePool.addresses().size());
+        this.backoff = nodePool.newBackoff();
         this.lease = new SessionLease(loop, options.sessionTtl());
         this.failures = new StreamFailures(nodePool::addresses);
         this.onMembers = onMembers;

@@ -104,15 +104,14 @@ public final class WatchStream {
             UnaryCalls calls,
             HomeCluster cluster,
             ConnectionMonitor monitor,
-            String clientName,
-            Backoff backoff) {
+            String clientName) {
         this.router = nodePool.router();
         this.loop = loop;
         this.nodePool = nodePool;
         this.cluster = cluster;
         this.monitor = monitor;
         this.clientName = clientName;
-        this.backoff = backoff;
+        this.backoff = nodePool.newBackoff();
         // A stream keeps the token with which it was opened, and the permission may have come with a new one.
         this.denied = new DeniedViews(
                 loop,
