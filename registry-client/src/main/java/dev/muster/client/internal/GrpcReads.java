@@ -15,6 +15,7 @@ import dev.muster.client.internal.event.EventMapper;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.mapping.Pages;
 import dev.muster.client.internal.session.PendingRead;
@@ -107,9 +108,7 @@ final class GrpcReads {
         EventLoop.Timer timer = loop.schedule(
                 timeout,
                 () -> read.answer()
-                        .completeExceptionally(new MusterException(
-                                MusterException.Reason.UNAVAILABLE,
-                                MusterException.Fate.NOT_APPLIED,
+                        .completeExceptionally(ErrorMapper.unavailable(
                                 "no list of " + service + " within " + timeout.toMillis() + " ms")));
         Futures.whenDone(read.answer(), (answer, failure) -> timer.cancel());
         if (timeout.compareTo(options.requestTimeout()) < 0) {

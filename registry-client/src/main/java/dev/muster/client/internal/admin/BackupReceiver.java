@@ -70,7 +70,7 @@ final class BackupReceiver<Q, R> implements ClientResponseObserver<Q, R>, AutoCl
         Item<R> last = end;
         return last != null && last.failure != null
                 ? last.failure
-                : new CallFailure(ErrorMapper.error(Reason.REASON_UNAVAILABLE, "an empty backup"), true, true);
+                : CallFailure.reported(Reason.REASON_UNAVAILABLE, "an empty backup");
     }
 
     @Override

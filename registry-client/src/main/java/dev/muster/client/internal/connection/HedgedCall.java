@@ -2,11 +2,11 @@
 package dev.muster.client.internal.connection;
 
 import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
 import dev.muster.client.internal.loop.Backoff;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.Retry;
 import dev.muster.client.internal.routing.Times;
 import dev.muster.client.internal.routing.Traffic;
@@ -105,7 +105,7 @@ final class HedgedCall<R> {
 
     private void timeOut() {
         String detail = problem.isEmpty() ? firstAddress + ": no answer in time" : problem;
-        fail(new MusterException(Reason.UNAVAILABLE, Fate.NOT_APPLIED, detail));
+        fail(ErrorMapper.unavailable(detail));
     }
 
     void fail(MusterException failure) {

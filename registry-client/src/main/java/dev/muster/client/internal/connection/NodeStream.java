@@ -183,8 +183,7 @@ public final class NodeStream<Q, R> {
 
         @Override
         public void onCompleted() {
-            loop.execute(() -> fail(new CallFailure(
-                    ErrorMapper.error(Reason.REASON_UNAVAILABLE, address() + " ended the stream"), true, true)));
+            loop.execute(() -> fail(CallFailure.reported(Reason.REASON_UNAVAILABLE, address() + " ended the stream")));
         }
     }
 }

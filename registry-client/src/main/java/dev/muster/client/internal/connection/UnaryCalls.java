@@ -363,14 +363,8 @@ public final class UnaryCalls {
         }
 
         void cancel() {
-            fail(read ? Fate.NOT_APPLIED : Fate.UNKNOWN, "the client was closed before the registry answered");
-        }
-
-        private void fail(Fate fate, String message) {
-            answer.completeExceptionally(new MusterException(
-                    fate == Fate.UNKNOWN ? MusterException.Reason.UNKNOWN_OUTCOME : MusterException.Reason.UNAVAILABLE,
-                    fate,
-                    message));
+            String detail = "the client was closed before the registry answered";
+            answer.completeExceptionally(read ? ErrorMapper.unavailable(detail) : ErrorMapper.unknownOutcome(detail));
         }
 
         private void attempt() {
@@ -424,9 +418,8 @@ public final class UnaryCalls {
                     "the node at " + address + " belongs to a cluster that was replaced, or to another one than the"
                             + " session and the views of this client; the client follows a restore by itself;"
                             + " if this lasts, check its endpoints, or restart this process";
-            nodePool.failed(
-                    route(), new CallFailure(ErrorMapper.error(Reason.REASON_WRONG_CLUSTER, message), true, true));
-            attemptFailed(new CallFailure(ErrorMapper.error(reason, message), true, true));
+            nodePool.failed(route(), CallFailure.reported(Reason.REASON_WRONG_CLUSTER, message));
+            attemptFailed(CallFailure.reported(reason, message));
         }
 
         private <S, A> void send(MethodDescriptor<S, A> called, S message, Duration limit, StreamObserver<A> observer) {
@@ -520,7 +513,7 @@ public final class UnaryCalls {
                 return;
             }
             if (hasAlternative && failure.error().getTryAnotherNode()) {
-                fail(Fate.NOT_APPLIED, failure.describe(address));
+                answer.completeExceptionally(ErrorMapper.unavailable(failure.describe(address)));
                 return;
             }
             Duration pause = planNextAttempt(failure.error());

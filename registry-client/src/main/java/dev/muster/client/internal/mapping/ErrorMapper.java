@@ -39,6 +39,15 @@ public final class ErrorMapper {
             this(error, answered, delivered, null);
         }
 
+        /** A failure that a node has reported, or that follows from its answer. */
+        public static CallFailure reported(Error error) {
+            return new CallFailure(error, true, true);
+        }
+
+        public static CallFailure reported(Reason reason, String message) {
+            return reported(ErrorMapper.error(reason, message));
+        }
+
         /** Returns whether the registry refuses this client, so that another node will probably refuse it, too. */
         public boolean isRefusal() {
             return (tls != null && tls.kind() == TlsFailure.Kind.CLIENT_REFUSED)
@@ -73,12 +82,19 @@ public final class ErrorMapper {
         }
     }
 
+    /** Creates the exception for an operation that has no answer and has changed nothing. */
+    public static MusterException unavailable(String detail) {
+        return new MusterException(MusterException.Reason.UNAVAILABLE, Fate.NOT_APPLIED, detail);
+    }
+
+    /** Creates the exception for a write that may have been executed. */
+    public static MusterException unknownOutcome(String detail) {
+        return new MusterException(MusterException.Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, detail);
+    }
+
     /** Creates the exception for calls after the client was closed. */
     public static MusterException clientClosed() {
-        return new MusterException(
-                MusterException.Reason.UNAVAILABLE,
-                Fate.NOT_APPLIED,
-                "this client is closed (expected: calls before close())");
+        return unavailable("this client is closed (expected: calls before close())");
     }
 
     /** Converts a refusal by the registry. */
@@ -100,7 +116,7 @@ public final class ErrorMapper {
     public static CallFailure callFailure(Throwable thrown) {
         Optional<Error> registryError = ErrorStatus.error(thrown);
         if (registryError.isPresent()) {
-            return new CallFailure(registryError.get(), true, true);
+            return CallFailure.reported(registryError.get());
         }
         Status status = Status.fromThrowable(thrown);
         String connectFailure = connectFailure(thrown);

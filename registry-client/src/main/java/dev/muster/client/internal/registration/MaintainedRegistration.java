@@ -17,6 +17,7 @@ import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.Listeners;
+import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.client.internal.registration.DesiredInstance.Content;
@@ -380,10 +381,8 @@ final class MaintainedRegistration implements Registration, SessionListener {
         EventLoop.Timer timer = loop.schedule(
                 options.requestTimeout(),
                 () -> pending.applied()
-                        .completeExceptionally(new MusterException(
-                                Reason.UNKNOWN_OUTCOME,
-                                Fate.UNKNOWN,
-                                "no answer to the update of " + key + " within "
+                        .completeExceptionally(
+                                ErrorMapper.unknownOutcome("no answer to the update of " + key + " within "
                                         + options.requestTimeout().toMillis()
                                         + " ms; the client keeps it and sends it again if necessary")));
         Futures.whenDone(pending.applied(), (nothing, failure) -> timer.cancel());
@@ -420,10 +419,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
     void closeAsync() {
         if (!state.isFinal()) {
             boolean registered = state == State.REGISTERED;
-            setFinalState(
-                    State.CLOSED,
-                    new MusterException(
-                            Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, "the registration of " + key + " was closed"));
+            setFinalState(State.CLOSED, ErrorMapper.unknownOutcome("the registration of " + key + " was closed"));
             if (registered) {
                 deregister();
             } else if (!isRegistrationSent()) {
@@ -439,9 +435,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
     @Override
     public void clientClosed() {
         if (!state.isFinal()) {
-            setFinalState(
-                    State.CLOSED,
-                    new MusterException(Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, "the client of " + key + " was closed"));
+            setFinalState(State.CLOSED, ErrorMapper.unknownOutcome("the client of " + key + " was closed"));
             end();
         }
     }
@@ -453,7 +447,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
                 key + " was not accepted within " + options.requestTimeout().toMillis() + " ms"
                         + (last == null ? session.lastErrorSuffix() : "; last refusal: " + last.detail());
         if (isRegistrationSent()) {
-            return new MusterException(Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, detail);
+            return ErrorMapper.unknownOutcome(detail);
         }
         boolean full = last != null && last.reason() == Reason.LIMIT;
         return new MusterException(full ? Reason.LIMIT : Reason.UNAVAILABLE, Fate.NOT_APPLIED, detail);

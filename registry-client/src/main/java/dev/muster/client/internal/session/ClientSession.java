@@ -350,7 +350,7 @@ public final class ClientSession {
             keepAliveAcknowledged(frame.getKeepAlive().getUnknownCount());
         }
         if (frame.hasEnd()) {
-            from.fail(new CallFailure(frame.getEnd(), true, true));
+            from.fail(CallFailure.reported(frame.getEnd()));
         } else if (phase == Phase.CONNECTING) {
             from.expectFrameWithin(helloTimeout());
         }
@@ -395,7 +395,7 @@ public final class ClientSession {
 
     private void endStream(Error error) {
         if (stream != null) {
-            stream.fail(new CallFailure(error, true, true));
+            stream.fail(CallFailure.reported(error));
         }
     }
 

@@ -2,7 +2,7 @@
 package dev.muster.client.internal.session;
 
 import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Fate;
+import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.v1.DeregisterRequest;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
@@ -63,12 +63,8 @@ public final class PendingWrite {
     void fail(String reason) {
         answer.completeExceptionally(
                 sendCount > 0
-                        ? new MusterException(
-                                MusterException.Reason.UNKNOWN_OUTCOME,
-                                Fate.UNKNOWN,
-                                reason + "; it may have been executed")
-                        : new MusterException(
-                                MusterException.Reason.UNAVAILABLE, Fate.NOT_APPLIED, reason + "; it was not sent"));
+                        ? ErrorMapper.unknownOutcome(reason + "; it may have been executed")
+                        : ErrorMapper.unavailable(reason + "; it was not sent"));
     }
 
     /** Returns whether the write is answered, cancelled or expired. */

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.client.internal.session;
 
-import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Fate;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
@@ -114,10 +112,8 @@ final class SessionReads {
     void close() {
         removeAll()
                 .forEach(read -> read.answer()
-                        .completeExceptionally(new MusterException(
-                                MusterException.Reason.UNAVAILABLE,
-                                Fate.NOT_APPLIED,
-                                "the client was closed before the registry answered")));
+                        .completeExceptionally(
+                                ErrorMapper.unavailable("the client was closed before the registry answered")));
     }
 
     private List<PendingRead> removeAll() {

@@ -3,8 +3,6 @@ package dev.muster.client.internal.view;
 
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Fate;
-import dev.muster.client.MusterException.Reason;
 import dev.muster.client.Position;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
@@ -14,6 +12,7 @@ import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.Listeners;
+import dev.muster.client.internal.mapping.ErrorMapper;
 import dev.muster.v1.Header;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -285,13 +284,9 @@ public final class LiveView implements ServiceView {
         CompletableFuture<ServiceView> first = ready.copy();
         EventLoop.Timer timer = loop.schedule(
                 timeout,
-                () -> first.completeExceptionally(new MusterException(
-                        Reason.UNAVAILABLE,
-                        Fate.NOT_APPLIED,
-                        "no list of " + service + " within " + timeout.toMillis() + " ms"
-                                + problem()
-                                        .map(known -> " (" + known.detail() + ")")
-                                        .orElse(""))));
+                () -> first.completeExceptionally(ErrorMapper.unavailable("no list of " + service + " within "
+                        + timeout.toMillis() + " ms"
+                        + problem().map(known -> " (" + known.detail() + ")").orElse(""))));
         try {
             blocking.awaitRead(first);
         } finally {

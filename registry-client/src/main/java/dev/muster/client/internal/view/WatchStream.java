@@ -2,7 +2,6 @@
 package dev.muster.client.internal.view;
 
 import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Fate;
 import dev.muster.client.internal.connection.ConnectionMonitor;
 import dev.muster.client.internal.connection.HomeCluster;
 import dev.muster.client.internal.connection.NodePool;
@@ -145,7 +144,7 @@ public final class WatchStream {
         if (views.remove(view)) {
             denied.remove(view);
             view.writeFinalList();
-            view.fail(new MusterException(MusterException.Reason.UNAVAILABLE, Fate.NOT_APPLIED, "the view was closed"));
+            view.fail(ErrorMapper.unavailable("the view was closed"));
             if (stream != null) {
                 stream.unsubscribe(view);
             }
@@ -352,7 +351,7 @@ public final class WatchStream {
         }
 
         private void fail(Error error) {
-            node.fail(new CallFailure(error, true, true));
+            node.fail(CallFailure.reported(error));
         }
 
         private void helloReceived(WatchHelloReply hello) {
@@ -415,7 +414,7 @@ public final class WatchStream {
             if (error.getReason() == Reason.REASON_PERMISSION_DENIED) {
                 if (view != null) {
                     unsubscribe(view);
-                    denied.add(view, new CallFailure(error, true, true).exception(node.address()));
+                    denied.add(view, CallFailure.reported(error).exception(node.address()));
                 }
                 return;
             }

@@ -2,8 +2,7 @@
 package dev.muster.client.internal.lock.hold;
 
 import dev.muster.client.MusterException;
-import dev.muster.client.MusterException.Fate;
-import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.mapping.ErrorMapper;
 import java.time.Duration;
 
 /**
@@ -33,9 +32,6 @@ public record AcquireParameters(String name, Duration ttl, String owner, String 
 
     /** The failure of an attempt that has no definite answer. */
     public MusterException unanswered(String detail) {
-        return new MusterException(
-                Reason.UNAVAILABLE,
-                Fate.NOT_APPLIED,
-                "no node has answered the request for the lock " + name + " (" + detail + ")");
+        return ErrorMapper.unavailable("no node has answered the request for the lock " + name + " (" + detail + ")");
     }
 }

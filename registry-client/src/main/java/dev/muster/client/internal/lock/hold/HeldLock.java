@@ -9,6 +9,7 @@ import dev.muster.client.Subscription;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.Listeners;
+import dev.muster.client.internal.mapping.ErrorMapper;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -222,11 +223,8 @@ public final class HeldLock implements MusterLock {
         } else if (failure == null) {
             kept.complete(null);
         } else if (failure instanceof MusterException refusal && refusal.reason() == Reason.UNAVAILABLE) {
-            kept.completeExceptionally(new MusterException(
-                    Reason.UNKNOWN_OUTCOME,
-                    Fate.UNKNOWN,
-                    "no node has confirmed the new end of the lock " + name + " (" + refusal.detail()
-                            + "); the client tries again while it holds the lock"));
+            kept.completeExceptionally(ErrorMapper.unknownOutcome("no node has confirmed the new end of the lock "
+                    + name + " (" + refusal.detail() + "); the client tries again while it holds the lock"));
         } else {
             kept.completeExceptionally(failure);
         }
