@@ -148,11 +148,7 @@ public final class GrpcBackups implements Backups {
         return follower.away(exception);
     }
 
-    private record Node(Route route, Channel channel) {
-        String address() {
-            return route.address();
-        }
-    }
+    private record Node(Route route, Channel channel) {}
 
     private CompletableFuture<Node> selectNode() {
         return CompletableFuture.supplyAsync(
@@ -171,6 +167,9 @@ public final class GrpcBackups implements Backups {
         MusterException exception = ErrorMapper.exception(failure.error());
         return failure.answered()
                 ? exception
-                : new MusterException(exception.reason(), Fate.NOT_APPLIED, failure.describe(node.address()));
+                : new MusterException(
+                        exception.reason(),
+                        Fate.NOT_APPLIED,
+                        failure.describe(node.route().address()));
     }
 }

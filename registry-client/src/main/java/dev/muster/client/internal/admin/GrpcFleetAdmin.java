@@ -164,7 +164,7 @@ public final class GrpcFleetAdmin implements FleetAdmin {
 
     private static Loss loss(LostInstance loss) {
         return new Loss(
-                EventMapper.key(loss.getKey()),
+                InstanceMapper.key(loss.getKey()),
                 loss.getHost(),
                 Instant.ofEpochMilli(loss.getTimeMillis()),
                 EventMapper.reason(loss.getReason()),

@@ -48,7 +48,6 @@ final class HedgedCall<R> {
     private final Duration time;
 
     private final CompletableFuture<R> result;
-    private final String firstAddress;
 
     /** The calls that were sent. */
     private final List<CompletableFuture<?>> steps = new ArrayList<>();
@@ -57,7 +56,7 @@ final class HedgedCall<R> {
     private EventLoop.Timer dueTimer = EventLoop.Timer.NONE;
     private String nextAddress;
     private EventLoop.Timer nextAttempt = EventLoop.Timer.NONE;
-    private String problem;
+    private String problem = "";
     private int attempts;
     private boolean metOtherCluster;
     private boolean waitsForNode;
@@ -84,9 +83,7 @@ final class HedgedCall<R> {
         this.plan = plan;
         this.time = Duration.ofNanos(Math.max(0, plan.deadlineNanos() - plan.dueNanos()));
         this.result = result;
-        this.firstAddress = plan.first();
-        this.nextAddress = firstAddress;
-        this.problem = "";
+        this.nextAddress = plan.first();
     }
 
     void start() {
@@ -104,12 +101,8 @@ final class HedgedCall<R> {
     }
 
     private void timeOut() {
-        String detail = problem.isEmpty() ? firstAddress + ": no answer in time" : problem;
-        fail(ErrorMapper.unavailable(detail));
-    }
-
-    void fail(MusterException failure) {
-        result.completeExceptionally(failure);
+        String detail = problem.isEmpty() ? plan.first() + ": no answer in time" : problem;
+        result.completeExceptionally(ErrorMapper.unavailable(detail));
     }
 
     private void retry() {
@@ -176,8 +169,8 @@ final class HedgedCall<R> {
         nodePool.router().served(traffic);
         hasWinner = true;
         plan.onWinner().accept(address);
-        if (!address.equals(firstAddress)) {
-            nodePool.router().outrun(firstAddress, address);
+        if (!address.equals(plan.first())) {
+            nodePool.router().outrun(plan.first(), address);
         }
         if (failure == null) {
             result.complete(value);

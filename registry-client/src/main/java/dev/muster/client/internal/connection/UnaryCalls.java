@@ -72,7 +72,7 @@ public final class UnaryCalls {
     /** This field and those below are confined to the event loop. */
     private final Set<Call<?, ?>> activeCalls = new LinkedHashSet<>();
 
-    private final Set<HedgedCall<?>> hedgedCalls = new LinkedHashSet<>();
+    private final Set<CompletableFuture<?>> hedgedCalls = new LinkedHashSet<>();
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
     /** The addresses to which a connection has failed since any node has last answered. */
     private final Set<String> unreachable = new HashSet<>();
@@ -219,10 +219,9 @@ public final class UnaryCalls {
             return CompletableFuture.failedFuture(ErrorMapper.clientClosed());
         }
         CompletableFuture<R> result = new CompletableFuture<>();
-        HedgedCall<R> hedged = new HedgedCall<>(loop, nodePool, this, operation, outage, plan, result);
-        hedgedCalls.add(hedged);
-        Futures.whenDone(result, (value, failure) -> hedgedCalls.remove(hedged));
-        hedged.start();
+        hedgedCalls.add(result);
+        Futures.whenDone(result, (value, failure) -> hedgedCalls.remove(result));
+        new HedgedCall<>(loop, nodePool, this, operation, outage, plan, result).start();
         return result;
     }
 
@@ -253,7 +252,7 @@ public final class UnaryCalls {
     public void close() {
         closed = true;
         List.copyOf(activeCalls).forEach(Call::cancel);
-        List.copyOf(hedgedCalls).forEach(hedged -> hedged.fail(ErrorMapper.clientClosed()));
+        List.copyOf(hedgedCalls).forEach(result -> result.completeExceptionally(ErrorMapper.clientClosed()));
     }
 
     private <Q, R> CompletableFuture<R> start(Call<Q, R> call) {

@@ -57,7 +57,7 @@ public final class EventMapper {
                 type == EventType.UNKNOWN ? typeName(event) : event.getKind(),
                 event.getCause(),
                 event.getActor(),
-                event.hasKey() ? Optional.of(key(event.getKey())) : Optional.empty(),
+                event.hasKey() ? Optional.of(InstanceMapper.key(event.getKey())) : Optional.empty(),
                 event.getIncarnation(),
                 InstanceMapper.optionalStatus(event.getStatus()),
                 event.getKeyspace(),
@@ -180,9 +180,5 @@ public final class EventMapper {
         query.from().ifPresent(time -> filter.setFromMillis(time.toEpochMilli()));
         query.before().ifPresent(time -> filter.setBeforeMillis(time.toEpochMilli()));
         return filter.build();
-    }
-
-    public static InstanceKey key(dev.muster.v1.InstanceKey key) {
-        return InstanceKey.of(key.getNamespace(), key.getService(), key.getId());
     }
 }

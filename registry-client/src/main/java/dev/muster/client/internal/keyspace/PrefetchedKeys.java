@@ -231,10 +231,8 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
             returnUnused(List.of(buffer));
             return;
         }
-        boolean first;
         synchronized (bufferLock) {
-            first = current == null;
-            if (first) {
+            if (current == null) {
                 buffer.markInUse(loop.nanoTime());
                 current = buffer;
             } else {

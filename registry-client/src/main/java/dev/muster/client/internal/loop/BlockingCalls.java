@@ -39,7 +39,7 @@ public final class BlockingCalls {
      * trace. If the wait is interrupted or times out, the fate is UNKNOWN.
      */
     public <T> T await(CompletableFuture<T> future) {
-        return await(future, Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN);
+        return await(future, Reason.UNKNOWN_OUTCOME, Fate.UNKNOWN, maxWait);
     }
 
     /**
@@ -47,16 +47,12 @@ public final class BlockingCalls {
      * NOT_APPLIED.
      */
     public <T> T awaitRead(CompletableFuture<T> future) {
-        return await(future, Reason.UNAVAILABLE, Fate.NOT_APPLIED);
+        return awaitRead(future, Duration.ZERO);
     }
 
     /** Like {@link #awaitRead(CompletableFuture)}, for an operation that may take {@code limit} longer. */
     public <T> T awaitRead(CompletableFuture<T> future, Duration limit) {
         return await(future, Reason.UNAVAILABLE, Fate.NOT_APPLIED, limit.plus(maxWait));
-    }
-
-    private <T> T await(CompletableFuture<T> future, Reason unanswered, Fate fate) {
-        return await(future, unanswered, fate, maxWait);
     }
 
     private <T> T await(CompletableFuture<T> future, Reason unanswered, Fate fate, Duration limit) {

@@ -23,9 +23,8 @@ public final class InstanceMapper {
     }
 
     public static ServiceInstance instance(Instance instance) {
-        dev.muster.v1.InstanceKey key = instance.getKey();
         return new ServiceInstance(
-                InstanceKey.of(key.getNamespace(), key.getService(), key.getId()),
+                key(instance.getKey()),
                 instance.getEndpointsList().stream()
                         .map(InstanceMapper::endpoint)
                         .toList(),
@@ -77,6 +76,10 @@ public final class InstanceMapper {
                 .setService(key.service())
                 .setId(key.id())
                 .build();
+    }
+
+    public static InstanceKey key(dev.muster.v1.InstanceKey key) {
+        return InstanceKey.of(key.getNamespace(), key.getService(), key.getId());
     }
 
     private static Endpoint endpoint(dev.muster.v1.Endpoint endpoint) {

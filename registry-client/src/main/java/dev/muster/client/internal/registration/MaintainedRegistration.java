@@ -18,6 +18,7 @@ import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.Listeners;
 import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.client.internal.mapping.InstanceMapper;
 import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.client.internal.registration.DesiredInstance.Content;
@@ -262,7 +263,7 @@ final class MaintainedRegistration implements Registration, SessionListener {
 
     @Override
     public void instanceRemoved(dev.muster.v1.InstanceKey instance) {
-        if (key.equals(InstanceKey.of(instance.getNamespace(), instance.getService(), instance.getId()))) {
+        if (key.equals(InstanceMapper.key(instance))) {
             isRemoved = true;
             registerIfRemoved();
         }

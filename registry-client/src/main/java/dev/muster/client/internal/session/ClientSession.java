@@ -164,9 +164,8 @@ public final class ClientSession {
     }
 
     /** Submits a lookup for the leader. This never opens a session. Thread-safe. */
-    public PendingRead read(PendingRead read) {
+    public void read(PendingRead read) {
         requests.read(read);
-        return read;
     }
 
     public void addListener(SessionListener listener) {

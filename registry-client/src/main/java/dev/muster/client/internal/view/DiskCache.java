@@ -7,6 +7,7 @@ import dev.muster.client.Position;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceSnapshot;
 import dev.muster.client.internal.mapping.InstanceMapper;
+import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.files.DurableFile;
 import dev.muster.v1.Header;
 import dev.muster.v1.WatchSnapshot;
@@ -145,8 +146,7 @@ public final class DiskCache {
         if (!sameService) {
             throw new IOException("the list of another service");
         }
-        Header header = snapshot.getHeader();
-        Position position = new Position(header.getEpochId(), header.getEpochOrdinal(), header.getRevision());
+        Position position = MessageMapper.position(snapshot.getHeader());
         return new CachedList(LiveView.snapshot(namespace, service, position, all), confirmedAt);
     }
 
