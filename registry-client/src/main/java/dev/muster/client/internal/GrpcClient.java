@@ -60,6 +60,7 @@ import dev.muster.client.internal.mapping.MessageMapper;
 import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.client.internal.registration.Claim;
 import dev.muster.client.internal.registration.GrpcRegistrations;
+import dev.muster.client.internal.routing.Times;
 import dev.muster.client.internal.session.ClientSession;
 import dev.muster.client.internal.session.PendingWrite;
 import dev.muster.client.internal.view.DiskCache;
@@ -538,10 +539,9 @@ public final class GrpcClient implements MusterClient {
 
     private void endSession() {
         registrations.clientClosed();
-        Duration timeout =
-                session.isOpen() || locks.leads() || options.requestTimeout().compareTo(DISCONNECTED_CLOSE_TIMEOUT) < 0
-                        ? options.requestTimeout()
-                        : DISCONNECTED_CLOSE_TIMEOUT;
+        Duration timeout = session.isOpen() || locks.leads()
+                ? options.requestTimeout()
+                : Times.shorter(options.requestTimeout(), DISCONNECTED_CLOSE_TIMEOUT);
         CompletableFuture<?>[] returnedKeys = List.copyOf(openKeyspaces.values()).stream()
                 .map(PrefetchedKeys::closeAsync)
                 .toArray(CompletableFuture[]::new);

@@ -4,6 +4,7 @@ package dev.muster.client.internal.connection;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.loop.LagAwareTimer;
+import dev.muster.client.internal.routing.Times;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Member;
 import dev.muster.v1.MembersRequest;
@@ -92,8 +93,7 @@ public final class Discovery {
     }
 
     private void requestMembers() {
-        Duration twice = interval.multipliedBy(2);
-        Duration next = twice.compareTo(MAX_INTERVAL) < 0 ? twice : MAX_INTERVAL;
+        Duration next = Times.shorter(interval.multipliedBy(2), MAX_INTERVAL);
         interval = next;
         requestPending = true;
         Futures.whenDone(

@@ -163,7 +163,7 @@ final class HedgedCall<R> {
                 metOtherCluster = refusal.reason() == Reason.WRONG_CLUSTER;
                 problem = refusal.detail();
             }
-            attemptAfter(shorter(backoff.next(), hedgeDelay()));
+            attemptAfter(Times.shorter(backoff.next(), hedgeDelay()));
             return;
         }
         nodePool.router().served(traffic);
@@ -194,15 +194,8 @@ final class HedgedCall<R> {
 
     /** The only address may stand for several nodes, and a timeout replaces the connection if no search does. */
     private Duration callTimeout() {
-        return untilDue().plus(longer(MIN_CALL_TIMEOUT, nodePool.addresses().size() == 1 ? time.dividedBy(2) : time));
-    }
-
-    private static Duration shorter(Duration first, Duration second) {
-        return first.compareTo(second) < 0 ? first : second;
-    }
-
-    private static Duration longer(Duration first, Duration second) {
-        return first.compareTo(second) > 0 ? first : second;
+        return untilDue()
+                .plus(Times.longer(MIN_CALL_TIMEOUT, nodePool.addresses().size() == 1 ? time.dividedBy(2) : time));
     }
 
     /** The calls of one attempt. It makes no further one when the hedged call is over. */

@@ -11,6 +11,7 @@ import dev.muster.client.internal.mapping.ErrorMapper.CallFailure;
 import dev.muster.client.internal.mapping.Retry;
 import dev.muster.client.internal.routing.Route;
 import dev.muster.client.internal.routing.Router;
+import dev.muster.client.internal.routing.Times;
 import dev.muster.client.internal.routing.Traffic;
 import dev.muster.v1.ClusterGrpc;
 import dev.muster.v1.Error;
@@ -119,7 +120,7 @@ public final class UnaryCalls {
     /** Returns how long a read waits for one node before it tries the next. */
     public Duration attemptTimeout() {
         Duration share = timeout.dividedBy(nodePool.addresses().size() + 1L);
-        return share.compareTo(MIN_ATTEMPT_TIMEOUT) < 0 ? MIN_ATTEMPT_TIMEOUT : share;
+        return Times.longer(share, MIN_ATTEMPT_TIMEOUT);
     }
 
     /** Returns the writes that need another treatment than {@link #write}. */
@@ -379,11 +380,10 @@ public final class UnaryCalls {
         }
 
         private void checkNode() {
-            Duration remaining = remainingTime();
             send(
                     ClusterGrpc.getStatusMethod(),
                     StatusRequest.getDefaultInstance(),
-                    attemptTimeout().compareTo(remaining) < 0 ? attemptTimeout() : remaining,
+                    Times.shorter(attemptTimeout(), remainingTime()),
                     new ResponseObserver<>(
                             status -> loop.execute(() -> {
                                 if (!guard.admits(address, status)) {
@@ -472,9 +472,7 @@ public final class UnaryCalls {
             if (!read) {
                 return write.timeLimit(attemptTimeout(), remaining);
             }
-            return fixedAddress == null && !hasLongAnswer && attemptTimeout().compareTo(remaining) < 0
-                    ? attemptTimeout()
-                    : remaining;
+            return fixedAddress == null && !hasLongAnswer ? Times.shorter(attemptTimeout(), remaining) : remaining;
         }
 
         private void attemptFailed(CallFailure failure) {
@@ -541,7 +539,7 @@ public final class UnaryCalls {
                 detour = router.nodes().nextAfter(address);
                 requested = Duration.ofNanos(fullUntil.getOrDefault(detour, now) - now);
             }
-            return requested.compareTo(pause) > 0 ? requested : pause;
+            return Times.longer(requested, pause);
         }
 
         private boolean isRetryable(CallFailure failure) {

@@ -76,6 +76,14 @@ public final class Times {
 
     private Times() {}
 
+    public static Duration shorter(Duration first, Duration second) {
+        return first.compareTo(second) < 0 ? first : second;
+    }
+
+    public static Duration longer(Duration first, Duration second) {
+        return first.compareTo(second) > 0 ? first : second;
+    }
+
     public static Duration clamp(Duration time, Duration least, Duration most) {
         return time.compareTo(least) < 0 ? least : time.compareTo(most) > 0 ? most : time;
     }
