@@ -181,7 +181,7 @@ final class MemoryRecoveryTest {
                         + " mkdir failed$n && exit 1; touch passed$n");
         Path start = host.script(
                 "start",
-                "exec %s -Xmx64m -XX:+UseG1GC -Xlog:gc+start:%s/pauses -cp %s %s cache"
+                "exec %s -Xmx64m -XX:+UseG1GC -Xlog:gc:%s/pauses -cp %s %s cache"
                         .formatted(JAVA, folder, System.getProperty("java.class.path"), HeapUser.class.getName()));
         host.unit(
                 "orders",
