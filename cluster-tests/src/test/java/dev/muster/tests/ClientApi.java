@@ -132,6 +132,9 @@ final class ClientApi {
                 Map.entry(ServiceInstance.class, instance("more")));
         Map<String, String> texts =
                 Map.of("claim", "", "endpoint", endpoint, "kind", "deployed", "name", "invoice", "service", "orders");
+        if (parameter.getDeclaringExecutable().getName().equals("replace")) {
+            return instance("kept");
+        }
         if (parameter.getName().equals("endpoints")) {
             return List.of(endpoint);
         }

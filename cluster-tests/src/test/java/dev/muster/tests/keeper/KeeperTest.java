@@ -186,10 +186,8 @@ final class KeeperTest {
                 .extracting(RegistryEvent::kind)
                 .containsExactly("memory_error_with_restart_before", "memory_error_with_restart_after");
         assertThat(memoryErrors(client).get(0).cause()).contains("HEAP", "-Xmx37m instead of -Xmx32m", "pid " + pid);
-        await("the old instance is deregistered")
-                .atMost(TIMEOUT)
-                .until(() -> view.instances().size() == 1);
-        assertThat(view.instances().get(0).key().id()).isNotEqualTo(before.key().id());
+
+        assertThat(view.instances().get(0).key().id()).isEqualTo(before.key().id());
         assertThat(view.instances().get(0).endpoints()).isNotEqualTo(before.endpoints());
         assertThat(sizes)
                 .as("number of serving instances after each change")

@@ -21,6 +21,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -82,6 +84,29 @@ final class MemoryRecoveryTest {
         assertThat(incidents.get(1).split(" ", -1)[1])
                 .isEqualTo(incidents.get(0).split(" ", -1)[1]);
         assertBundleComplete(incidents.get(0).split(" ", -1)[1]);
+    }
+
+    @Tag("long")
+    @Test
+    void bundleShowsNoValueOfAFileOfVariables() throws Exception {
+        Path file = host.script("variables", "JAVA_TOOL_OPTIONS='-Dpassword=open-sesame -ea'");
+        unit("auto", 3, "0s\nenvironment-file: " + file);
+        host.start();
+        host.awaitReady("orders");
+        var unused = get("/oom?caught=true");
+        awaitIncident(AFTER);
+
+        assertThat(host.log("orders")).contains("open-sesame");
+        try (Stream<Path> files = Files.walk(host.data().resolve("bundles"))) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .allSatisfy(part -> assertThat(part)
+                            .content(StandardCharsets.ISO_8859_1)
+                            .doesNotContain("open-sesame"))
+                    .anySatisfy(part -> assertThat(part)
+                            .hasFileName("vm-info.txt")
+                            .content()
+                            .contains("jvm_args: <hidden>"));
+        }
     }
 
     @Tag("long")

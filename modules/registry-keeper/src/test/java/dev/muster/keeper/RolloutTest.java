@@ -26,6 +26,7 @@ final class RolloutTest {
     private static final String PRUNE = "{'do': 'apply', 'prune': true}";
 
     private TestHost host;
+    private String port = "auto";
 
     @BeforeEach
     void host() throws IOException {
@@ -132,6 +133,51 @@ final class RolloutTest {
     }
 
     @Test
+    void copiesOfAFailedVersionAreNotStartedByTheNextKeeper() throws Exception {
+        define("a", "v1");
+        host.start();
+        long pid = host.awaitReady("a");
+        define("a", "bad", "copies: 2");
+        assertThat(host.rollOut(APPLY)).contains("not changed: a-2, a");
+        host.stop();
+        host.start();
+
+        assertThat(host.names()).containsExactly("a");
+        assertThat(host.awaitReady("a")).isEqualTo(pid);
+    }
+
+    @Test
+    void unitThatHadToMakeRoomReturnsAfterAFailure() throws Exception {
+        port = "81";
+        define("a", "v1");
+        host.start();
+        host.awaitReady("a");
+        define("a", "bad", "copies: 1");
+        assertThat(host.rollOut(APPLY)).contains("a was stopped for it");
+        host.awaitReady("a");
+
+        port = "'8${copy}'";
+        define("a", "v2", "copies: 2");
+        assertThat(host.rollOut(APPLY)).isEmpty();
+        assertThat(history()).endsWith("start a-1 bad", "start a v1", "start a-2 v2", "stop a", "start a-1 v2");
+    }
+
+    @Test
+    void fixedPortIsFreeAfterItBecameAutomatic() throws Exception {
+        port = "21999";
+        define("b", "v1");
+        host.start();
+        host.awaitReady("b");
+        define("a", "v1");
+        port = "auto";
+        define("b", "v1");
+
+        assertThat(host.command(APPLY).get("problem").getAsString()).contains("replace b first");
+        assertThat(host.rollOut("{'do': 'replace', 'unit': 'b'}")).isEmpty();
+        assertThat(host.status("b").get("ports").toString()).doesNotContain("21999");
+    }
+
+    @Test
     void newUnitThatFailsIsTriedAgainByTheNextCommand() throws Exception {
         host.start();
         define("a", "bad");
@@ -225,7 +271,8 @@ final class RolloutTest {
                 name,
                 "argv: [" + program + ", " + version + ", '${port.http}']",
                 "folder: " + host.manifests(),
-                "register: {service: " + name + ", version: " + version + ", endpoints: {http: {host: h, port: auto}}}",
+                "register: {service: " + name + ", version: " + version + ", endpoints: {http: {host: h, port: " + port
+                        + "}}}",
                 "ready: {exec: [/usr/bin/test, -e, '" + host.manifests() + "/${port.http}'], timeout: 10s}",
                 "drain: 0s",
                 String.join("\n", further));

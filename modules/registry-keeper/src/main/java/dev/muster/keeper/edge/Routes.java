@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class Routes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
 
+    private static final Duration RELOAD_RETRY = Duration.ofSeconds(5);
+
     private final List<Route> all = new ArrayList<>();
     private final Proxy proxy;
     private final InstantSource clock;
@@ -44,6 +46,8 @@ public final class Routes implements AutoCloseable {
 
     /** The exit code of the last reload of the running proxy. */
     private volatile int reloadExitCode;
+
+    private Instant nextReload = Instant.MIN;
 
     /** The proxy that reads the files. */
     public interface Proxy {
@@ -135,6 +139,12 @@ public final class Routes implements AutoCloseable {
         if (!changes.isEmpty()) {
             busy = true;
             workers.execute(() -> update(changes, running));
+        } else if (running && reloadExitCode != 0 && clock.instant().isAfter(nextReload)) {
+            busy = true;
+            workers.execute(() -> {
+                reloadExitCode = proxy.reload();
+                loop.execute(() -> handleResults(Map.of()));
+            });
         }
     }
 
@@ -258,6 +268,7 @@ public final class Routes implements AutoCloseable {
     private void handleResults(Map<Route, Result> results) {
         busy = false;
         Instant now = clock.instant();
+        nextReload = now.plus(RELOAD_RETRY);
         results.forEach((route, result) -> {
             Optional<String> newProblem = result.reason().isEmpty()
                     ? route.checkAccepted(result.upstreams(), result.rejected(), now)

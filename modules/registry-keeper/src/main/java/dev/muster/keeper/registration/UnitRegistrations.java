@@ -213,6 +213,13 @@ public final class UnitRegistrations implements AutoCloseable {
         } else {
             update(unit, entry, desired.get());
         }
+        Entry former = renamed.get(unit);
+        if (former != null
+                && desired.filter(next -> next.instance.status() != InstanceStatus.UP)
+                        .isPresent()) {
+            // It would stay UP, because only the new key follows the process.
+            deregister(renamed.remove(unit));
+        }
     }
 
     private void update(String unit, Entry entry, DesiredRegistration next) {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +54,10 @@ public final class HostUnits implements AutoCloseable {
     public void resume(Manifests manifests) {
         invalid.putAll(manifests.problems());
         invalid.putAll(manifests.misnamed());
-        manifests.units().forEach(this::tryToAdd);
+        manifests.units().stream()
+                .filter(manifest -> !isWithheldCopy(manifest))
+                .toList()
+                .forEach(this::tryToAdd);
         for (String name : leftovers()) {
             Manifest last = lastManifest(name);
             if (invalid.containsKey(name)) {
@@ -62,7 +66,7 @@ public final class HostUnits implements AutoCloseable {
             if (UnitFile.isRemoved(folder, name)) {
                 tryToAdd(last).ifPresent(Unit::remove);
             } else if (!last.source().equals(UNKNOWN_PROGRAM)
-                    && !named(last.name()).isEmpty()) {
+                    && manifests.units().stream().anyMatch(file -> file.name().equals(last.name()))) {
                 tryToAdd(last).ifPresent(surplus -> undefined.add(name));
             } else if (!invalid.containsKey(last.name())) {
                 invalid.put(
@@ -71,6 +75,14 @@ public final class HostUnits implements AutoCloseable {
             }
         }
         invalid.forEach((unit, problems) -> LOG.error("the keeper does not supervise {}:\n{}", unit, problems));
+    }
+
+    /** Whether only an unfinished rollout would have added this copy. */
+    private boolean isWithheldCopy(Manifest manifest) {
+        return !leftovers.contains(manifest.unit())
+                && leftovers.stream()
+                        .anyMatch(other ->
+                                other.startsWith(manifest.name()) && UnitFile.withholds(folder, other, manifest));
     }
 
     public List<Unit> all() {
@@ -160,19 +172,17 @@ public final class HostUnits implements AutoCloseable {
         }
     }
 
-    /** The first unit for which a start of this manifest has to wait. */
-    Optional<Unit> awaitedBy(Manifest manifest) {
-        return manifest.after().isEmpty() && manifest.source().copy() < 2
-                ? Optional.empty()
-                : units.values().stream()
-                        .filter(unit -> unit.manifest().precedes(manifest) && !unit.isReadyOrEnded())
-                        .findFirst();
+    /** The units for which a start of this manifest has to wait. */
+    Stream<Unit> awaitedBy(Manifest manifest) {
+        return manifest.after().isEmpty() && manifest.launch().before().isEmpty()
+                ? Stream.empty()
+                : units.values().stream().filter(unit -> unit.manifest().precedes(manifest) && !unit.isReadyOrEnded());
     }
 
     public void tick() {
         for (Unit unit : all()) {
             try {
-                unit.tick(awaitedBy(unit.manifest()).isEmpty());
+                unit.tick(awaitedBy(unit.manifest()).findAny().isEmpty());
                 if (unit.isRemoved() && unit.isDown()) {
                     forget(unit);
                 }

@@ -63,7 +63,7 @@ public final class Operations {
     /** Begins the shutdown, unless it has begun. */
     public Shutdown shutDown() {
         if (shutdown.isEmpty()) {
-            rollouts.values().forEach(Rollout::cancel);
+            rollouts.values().forEach(Rollout::abandon);
             shutdown = Optional.of(new Shutdown(units, leaveRegistry));
         }
         return shutdown.get();

@@ -7,10 +7,12 @@ import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.unit.Unit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,12 +54,24 @@ public record Plan(List<PlannedChange> changes, List<String> remarks) {
             }
         }
         List<PlannedChange> changes = new ArrayList<>();
-        for (Target target : targets) {
+        List<String> files =
+                targets.stream().map(target -> target.manifest().name()).toList();
+        Comparator<Target> order = Comparator.<Target>comparingInt(
+                        target -> files.indexOf(target.manifest().name()))
+                .thenComparing(target -> turn(units, target, removals.keySet()));
+        for (Target target : targets.stream().sorted(order).toList()) {
             Manifest manifest = target.manifest();
             List<PlannedChange> own = changesOf(units, target);
             if (own.get(0).verb() != PlannedChange.Verb.KEEP) {
                 Stream.concat(kept.stream(), defined.units().stream())
                         .forEach(other -> checkNoConflict(units, manifest, other));
+                units.all().stream()
+                        .filter(other -> defined.units().stream()
+                                        .anyMatch(file -> file.unit().equals(other.unit()))
+                                && changes.stream()
+                                        .noneMatch(earlier -> earlier.unit().equals(other.unit())))
+                        .flatMap(other -> other.deployer().stream())
+                        .forEach(other -> checkNoConflict(units, manifest, other.deployed()));
                 for (Manifest other : List.copyOf(removals.keySet())) {
                     Conflicts.between(manifest, other).ifPresent(shared -> {
                         removals.remove(other);
@@ -73,6 +87,27 @@ public record Plan(List<PlannedChange> changes, List<String> remarks) {
         }
         changes.addAll(removals.values());
         return new Plan(changes, remarks);
+    }
+
+    /** The order of the copies of one manifest. Those that serve come last, so that others serve meanwhile. */
+    private enum Turn {
+        NO_NEW_PROCESS,
+        NOT_SERVING,
+        SERVING
+    }
+
+    private static Turn turn(HostUnits units, Target target, Set<Manifest> removed) {
+        Optional<Unit> unit = units.find(target.manifest().unit());
+        if (unit.filter(present -> PlannedChange.of(present, target).verb() != PlannedChange.Verb.REPLACE)
+                .isPresent()) {
+            return Turn.NO_NEW_PROCESS;
+        }
+        return unit.filter(Unit::isReady).isPresent()
+                        || removed.stream()
+                                .anyMatch(other -> Conflicts.between(target.manifest(), other)
+                                        .isPresent())
+                ? Turn.SERVING
+                : Turn.NOT_SERVING;
     }
 
     /** In reverse order of their starts. */
@@ -116,9 +151,9 @@ public record Plan(List<PlannedChange> changes, List<String> remarks) {
                         .isPresent();
         Optional<String> shared = isHarmless ? Optional.empty() : Conflicts.between(manifest, other);
         if (shared.isPresent()) {
-            throw new IllegalArgumentException(
-                    manifest.unit() + " and " + other.unit() + " both have " + shared.get()
-                            + " (expected: one unit for it; change a manifest, or remove a unit with --prune); nothing was changed");
+            throw new IllegalArgumentException(manifest.unit() + " and " + other.unit() + " both have " + shared.get()
+                    + " (expected: one unit for it; change and replace " + other.unit()
+                    + " first, or remove it with --prune); nothing was changed");
         }
     }
 }

@@ -38,6 +38,11 @@ public record PlannedChange(String unit, Verb verb, Optional<Target> target, Str
         return new PlannedChange(target.manifest().unit(), Verb.START, Optional.of(target), way, List.of());
     }
 
+    /** The registry may refuse another id, and only a replacement can return from that. */
+    private static Optional<String> id(Manifest manifest) {
+        return manifest.listing().map(Manifest.Listing::id);
+    }
+
     /** Compares a unit with its file. */
     static PlannedChange of(Unit unit, Target target) {
         Manifest next = target.manifest();
@@ -51,7 +56,10 @@ public record PlannedChange(String unit, Verb verb, Optional<Target> target, Str
             differences.add("environment-file: other variables");
         }
         boolean needsProcess = next.hasProcess()
-                && (target.isAlwaysReplaced() || hasOtherVariables || RunningManifest.isOutdated(present, next));
+                && (target.isAlwaysReplaced()
+                        || hasOtherVariables
+                        || !id(present).equals(id(next))
+                        || RunningManifest.isOutdated(present, next));
         if (needsProcess && unit.isWanted()) {
             String way = unit.isDown()
                     ? "no process runs"

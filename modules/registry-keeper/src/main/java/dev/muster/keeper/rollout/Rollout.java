@@ -5,6 +5,7 @@ import dev.muster.config.FileProblem;
 import dev.muster.config.Values;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
+import dev.muster.keeper.manifest.Overlap;
 import dev.muster.keeper.unit.DeploymentOptions;
 import dev.muster.keeper.unit.Publication;
 import dev.muster.keeper.unit.Unit;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +52,9 @@ public final class Rollout {
     /** The manifests whose command {@code before} has succeeded for one copy. */
     private final Set<String> prepared = new HashSet<>();
 
+    /** The units that were removed to make room for the next change. They return if that fails. */
+    private final List<Manifest> displaced = new ArrayList<>();
+
     private boolean isForced;
     private boolean isCancelled;
     private Instant since;
@@ -65,13 +70,17 @@ public final class Rollout {
         this.since = now;
         units.define(defined);
         for (PlannedChange change : remaining) {
-            if (change.verb() == PlannedChange.Verb.REPLACE) {
-                units.find(change.unit())
-                        .flatMap(Unit::deployer)
-                        .ifPresent(deployer ->
-                                deployer.withhold(change.target().orElseThrow().manifest()));
-            }
+            change.target().map(Target::manifest).ifPresent(file -> withhold(change.verb(), file));
         }
+    }
+
+    /** A new copy has no state yet, so the copies that it supersedes stand in for it. */
+    private void withhold(PlannedChange.Verb verb, Manifest file) {
+        units.named(file.name()).stream()
+                .filter(unit -> verb == PlannedChange.Verb.START
+                        ? units.isUndefined(unit)
+                        : verb == PlannedChange.Verb.REPLACE && unit.unit().equals(file.unit()))
+                .forEach(unit -> unit.deployer().ifPresent(deployer -> deployer.withhold(file)));
     }
 
     public State state() {
@@ -109,6 +118,12 @@ public final class Rollout {
         isForced = true;
     }
 
+    /** Begins no further change, and brings no unit back, because the host shuts down. */
+    public void abandon() {
+        displaced.clear();
+        cancel();
+    }
+
     /** Begins no further change. */
     public void cancel() {
         isCancelled = true;
@@ -118,7 +133,9 @@ public final class Rollout {
         try {
             while (!isOver()
                     && (changing.isPresent() ? hasFinished(changing.get()) : begin(remaining.getFirst(), now))) {
-                remaining.removeFirst();
+                if (remaining.removeFirst().target().isPresent()) {
+                    displaced.clear();
+                }
                 changing = Optional.empty();
                 since = now;
             }
@@ -152,7 +169,10 @@ public final class Rollout {
         // An operator may have stopped or started the unit since the plan.
         PlannedChange change = PlannedChange.of(unit.get(), target);
         if (change.verb() == PlannedChange.Verb.REPLACE) {
-            return mayStop(unit.get(), now) && deploy(unit.get(), target.manifest(), false);
+            boolean overlaps = Overlap.obstacle(
+                            unit.get().deployer().orElseThrow().deployed(), target.manifest())
+                    .isEmpty();
+            return mayStop(unit.get(), overlaps, now) && deploy(unit.get(), target.manifest(), false);
         }
         return load(unit.get(), change);
     }
@@ -171,7 +191,9 @@ public final class Rollout {
     }
 
     private boolean start(Manifest manifest, Instant now) throws IOException {
-        Optional<Unit> awaited = units.awaitedBy(manifest);
+        Optional<Unit> awaited = units.awaitedBy(manifest)
+                .filter(unit -> !unit.manifest().name().equals(manifest.name()))
+                .findFirst();
         if (awaited.isPresent()) {
             say("waiting for " + awaited.get().unit());
             return now.isAfter(since.plus(awaited.get().manifest().start()))
@@ -186,14 +208,14 @@ public final class Rollout {
     }
 
     private boolean deploy(Unit unit, Manifest manifest, boolean isNew) {
-        boolean isFurtherCopy = manifest.source().copy() > 1 && isNew;
+
         unit.deployer()
                 .orElseThrow()
                 .deploy(
                         manifest,
                         new DeploymentOptions(
                                 isForced,
-                                prepared.contains(manifest.name()) || (isFurtherCopy && hasRunningCopy(manifest)),
+                                prepared.contains(manifest.name()) || (isNew && hasRunningCopy(manifest)),
                                 isNew));
         changing = Optional.of(unit);
         return hasFinished(unit);
@@ -225,7 +247,11 @@ public final class Rollout {
                 && staying.stream().noneMatch(Unit::isReady)) {
             return fail("it is not removed, because none of the remaining copies is ready; --force removes it");
         }
-        if (mayStop(unit, now)) {
+        if (mayStop(unit, false, now)) {
+            if (unit.isWanted()
+                    && remaining.stream().anyMatch(later -> later.target().isPresent())) {
+                displaced.add(unit.deployer().map(UnitDeployer::deployed).orElse(unit.manifest()));
+            }
             say("draining and stopping");
             unit.remove();
             unit.deployer().filter(deployer -> isForced).ifPresent(UnitDeployer::force);
@@ -234,9 +260,12 @@ public final class Rollout {
         return false;
     }
 
-    /** A unit is touched only if its callers can be told. */
-    private boolean mayStop(Unit unit, Instant now) {
+    /** A unit is touched only if its callers can be told. With overlap, the new process may be what ends a refusal. */
+    private boolean mayStop(Unit unit, boolean overlaps, Instant now) {
         Publication publication = unit.publication();
+        if (publication.isRefused() && !overlaps && !isForced) {
+            return fail(publication.text() + "; the process is untouched. --force goes on and accepts failed calls");
+        }
         if (isForced || !publication.isPending()) {
             return true;
         }
@@ -273,6 +302,17 @@ public final class Rollout {
         }
     }
 
+    private String bringBack(Manifest manifest) {
+        try {
+            units.add(manifest)
+                    .deployer()
+                    .ifPresent(deployer -> deployer.deploy(manifest, new DeploymentOptions(isForced, true, false)));
+            return "; " + manifest.unit() + " was stopped for it, and is starting again";
+        } catch (IOException e) {
+            return "; " + manifest.unit() + " was stopped for it, and cannot start again: " + FileProblem.text(e);
+        }
+    }
+
     private boolean fail(String reason) {
         String unit = remaining.removeFirst().unit();
         List<String> untouched = remaining.stream()
@@ -281,7 +321,8 @@ public final class Rollout {
                 .distinct()
                 .toList();
         failure = Optional.of(
-                unit + ": " + reason + (untouched.isEmpty() ? "" : "; not changed: " + String.join(", ", untouched)));
+                unit + ": " + reason + displaced.stream().map(this::bringBack).collect(Collectors.joining())
+                        + (untouched.isEmpty() ? "" : "; not changed: " + String.join(", ", untouched)));
         remaining.clear();
         return false;
     }

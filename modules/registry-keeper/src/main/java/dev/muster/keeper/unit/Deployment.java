@@ -6,8 +6,6 @@ import dev.muster.keeper.manifest.Overlap;
 import dev.muster.reserved.IncidentType;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +21,6 @@ final class Deployment {
 
     /** How long the outcome waits for the registry, or for the start of the former manifest. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
-
-    /** An idle connection cannot be told from a slow call, so it delays the stop by {@code grace}, but at most by this time. */
-    private static final Duration MAX_CONNECTION_WAIT = Duration.ofSeconds(30);
 
     enum Stage {
         PREPARING,
@@ -141,16 +136,6 @@ final class Deployment {
                 && (stage == Stage.REPLACING || (stage == Stage.RETURNING && process.start() <= lastStart));
     }
 
-    /** Whether only open connections keep the process from being stopped. */
-    boolean awaitsIdle(UnitProcess process, Instant now) {
-        return stage == Stage.REPLACING
-                && process.start() == oldStart
-                && process.isStandby()
-                && process.phase() == Phase.DRAINING
-                && process.isDrained(now)
-                && !process.isIdle();
-    }
-
     void published(Publication next) {
         publication = next;
     }
@@ -221,14 +206,6 @@ final class Deployment {
             lastStart = processes.nextStart() - 1;
             actions.accept(new Action.QuoteLog());
         });
-        if (awaitsIdle(old, now)) {
-            Manifest manifest = old.manifest();
-            old.keepUntil(old.since()
-                    .plus(manifest.drain())
-                    .plus(Collections.min(List.of(manifest.grace(), MAX_CONNECTION_WAIT))));
-        } else {
-            old.release();
-        }
     }
 
     /** The old process has ended. */

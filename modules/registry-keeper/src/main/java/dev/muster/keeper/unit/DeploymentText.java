@@ -30,7 +30,7 @@ final class DeploymentText {
         if (last.isStillListed()) {
             return last.isStandby() ? "switching the list and the routes" : "announcing the drain";
         }
-        if (deployment.awaitsIdle(last, now)) {
+        if (last.awaitsIdle(now)) {
             return "waiting for the connections of the old process" + pid;
         }
         return switch (last.phase()) {

@@ -99,7 +99,7 @@ final class Deployments {
         interrupt("the unit was removed");
         restarts.abandon("the unit was removed");
         processes.interrupt();
-        processes.all().forEach(process -> process.retireWhenUnlisted(now));
+        processes.all().forEach(process -> process.retireWhenUnlisted(true, now));
         processes.serving().publish();
     }
 

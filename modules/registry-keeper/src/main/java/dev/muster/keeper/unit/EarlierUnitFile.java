@@ -38,14 +38,13 @@ final class EarlierUnitFile {
                 memo,
                 stored.ports(),
                 second == null || firstRuns ? stored.claim() : second.claim(),
-                stored.slot(),
+                second == null || firstRuns ? stored.slot() : second.slot(),
                 second,
                 stored.growth(),
                 details(stored.serving(), phase, stored, manifest, context),
                 null,
                 null,
-                new UnitFile.Lifecycle(
-                        null, null, (second == null || firstRuns ? stored.slot() : second.slot()) == 1, false));
+                new UnitFile.Lifecycle(null, null, stored.slot(), false));
     }
 
     private static ProcessRecord.Details details(
@@ -66,6 +65,7 @@ final class EarlierUnitFile {
                 WatchMark.adopted(reported, context.log(manifest.unit(), process.slot())),
                 launch,
                 null,
+                false,
                 false);
     }
 }

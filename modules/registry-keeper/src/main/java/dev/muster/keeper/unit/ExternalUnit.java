@@ -273,7 +273,7 @@ final class ExternalUnit implements Unit {
                     null,
                     null,
                     new UnitFile.Lifecycle(
-                            new UnitManifests(manifest, null, false).toRecord(), null, false, isRemoved)));
+                            new UnitManifests(manifest, null, false).toRecord(), null, SLOT, isRemoved)));
         } catch (IOException e) {
             LOG.error("cannot write the state of {}; the next keeper process will not know it", unit(), e);
         }

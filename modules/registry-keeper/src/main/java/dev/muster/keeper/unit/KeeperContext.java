@@ -73,7 +73,7 @@ public record KeeperContext(
 
     /** The log that a unit had last, according to its file. */
     public Path lastLog(String unit) {
-        return log(unit, UnitFile.peek(data.resolve("units"), unit).slot());
+        return log(unit, UnitFile.peek(data.resolve("units"), unit).serving().slot());
     }
 
     /** The value of {@link Launcher#MARK_VARIABLE} for a start. */

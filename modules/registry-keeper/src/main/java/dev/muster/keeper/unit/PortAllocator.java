@@ -56,6 +56,11 @@ public final class PortAllocator {
         throw new IOException("no port is free from " + first + " to " + last);
     }
 
+    /** A port outside the range was a fixed one, which another unit may have now. */
+    boolean isInRange(int port) {
+        return port >= first && port <= last;
+    }
+
     /** Whether no process listens on the port. */
     static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {

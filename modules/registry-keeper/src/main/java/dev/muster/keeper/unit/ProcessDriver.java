@@ -12,6 +12,7 @@ import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /** Starts, finds and signals the processes of the host that stand behind one {@link UnitProcess}. Confined to the keeper's event loop. */
 final class ProcessDriver {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessDriver.class);
+    private static final Duration LOOKUP_RETRY = Duration.ofSeconds(30);
     private static final Exit SUCCESS = new Exit(Exit.Cause.EXIT, 0);
 
     private final UnitProcess process;
@@ -46,6 +48,8 @@ final class ProcessDriver {
     /** Empty until the process is started or adopted. */
     private Optional<ProgramEnvironment> environment = Optional.empty();
 
+    private Instant nextLookup = Instant.MIN;
+
     ProcessDriver(UnitProcess process, UnitSecrets secrets, KeeperContext context) {
         this.process = process;
         this.secrets = secrets;
@@ -66,10 +70,22 @@ final class ProcessDriver {
         environment.orElseThrow().setUpProbe(probe, process.manifest(), process.ports());
     }
 
-    /** Determines the variables of an adopted process. */
-    void adoptEnvironment() throws IOException {
-        environment = Optional.of(secrets.add(ProgramEnvironment.adopted(
-                process.manifest(), process.id().map(processes::environment).orElse(Map.of()))));
+    /** Determines the variables and the user of an adopted process. Until that succeeds, no probe can judge the process. */
+    boolean knowsEnvironment(Instant now) {
+        if (environment.isEmpty() && now.isAfter(nextLookup)) {
+            try {
+                environment = Optional.of(secrets.add(ProgramEnvironment.adopted(
+                        process.manifest(),
+                        process.id()
+                                .filter(processes::isAlive)
+                                .map(processes::environment)
+                                .orElse(Map.of()))));
+            } catch (IOException e) {
+                nextLookup = now.plus(LOOKUP_RETRY);
+                LOG.warn("{} is not probed for now: {}", process.manifest().unit(), e.getMessage());
+            }
+        }
+        return environment.isPresent();
     }
 
     /** Determines what has to be in the unit's file before the process exists. */

@@ -61,8 +61,10 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     void adopt() throws IOException {
         boolean runs = process.phase() != Phase.DOWN && driver.adopt();
         process.allocated(new UnitPorts(process.manifest(), context.ports()).allocate(process.ports(), runs));
+        if (process.phase() != Phase.DOWN) {
+            var unused = driver.knowsEnvironment(now());
+        }
         if (runs) {
-            driver.adoptEnvironment();
             context.logs().guard(context.log(observed.unit(), process.slot()));
             machine.adopted(process);
         } else if (process.phase() != Phase.DOWN) {
@@ -90,7 +92,9 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
             machine.timedOut(process, now());
         } else {
             report(MemoryWatch::poll);
-            process.id().ifPresent(id -> probes.probe(process.phase(), id, process.ports(), now(), this));
+            process.id()
+                    .filter(id -> driver.knowsEnvironment(now()))
+                    .ifPresent(id -> probes.probe(process.phase(), id, process.ports(), now(), this));
         }
     }
 
@@ -106,10 +110,7 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
     }
 
     private void observeConnections() {
-        if (machine.deployments()
-                .running()
-                .filter(deployment -> deployment.awaitsIdle(process, now()))
-                .isEmpty()) {
+        if (!process.awaitsIdle(now())) {
             connections = null;
         } else if (connections != null && !connections.getNow(true)) {
             process.idle();

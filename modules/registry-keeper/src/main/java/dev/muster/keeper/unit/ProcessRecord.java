@@ -36,6 +36,7 @@ record ProcessRecord(
      * @param launch tells its pid file from a stale one
      * @param variables the digest of its files of variables
      * @param isStillListed whether its drain waits for the registry and the routes
+     * @param awaitsCalls whether its stop waits for its connections
      */
     record Details(
             Phase phase,
@@ -44,5 +45,10 @@ record ProcessRecord(
             WatchMark mark,
             PidFile.Launch launch,
             @Nullable String variables,
-            boolean isStillListed) {}
+            boolean isStillListed,
+            boolean awaitsCalls) {}
+
+    ProcessRecord withSlot(int other) {
+        return new ProcessRecord(start, other, process, ports, claim, details);
+    }
 }

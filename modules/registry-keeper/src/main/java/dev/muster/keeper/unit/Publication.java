@@ -22,7 +22,7 @@ public record Publication(State state, String text) {
         return state == State.AWAITS_REGISTRY || state == State.AWAITS_ROUTES;
     }
 
-    boolean isRefused() {
+    public boolean isRefused() {
         return state != State.DONE && !isPending();
     }
 }

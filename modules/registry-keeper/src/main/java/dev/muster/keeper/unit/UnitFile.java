@@ -31,7 +31,7 @@ public final class UnitFile {
      * @param memo the state of the unit and of its serving process
      * @param ports the allocated ports, by endpoint name
      * @param claim the claim to the registration of the present start
-     * @param slot 0 or 1: selects one of the unit's two logs
+     * @param slot 1 if the id of the instance ends with .2. Up to release 0.5.0, it also selects the log
      * @param second the other process during a replacement: the successor before the switch, the old process after it
      * @param growth the state of the memory healing, if there is any
      * @param details those of the serving process. Releases up to 0.5.0 ignore this field and the following ones
@@ -53,12 +53,18 @@ public final class UnitFile {
         static final Content NEW = new Content(UnitRecord.NEW, Map.of(), "", 0, null, null, null, null, null, null);
 
         ProcessRecord serving() {
-            return new ProcessRecord(memo.starts(), slot, memo.process(), ports, claim, details);
+            return new ProcessRecord(
+                    memo.starts(),
+                    lifecycle == null ? slot : lifecycle.logSlot(),
+                    memo.process(),
+                    ports,
+                    claim,
+                    details);
         }
 
-        /** Up to release 0.5.0, the slot also selects the id of the instance. A unit keeps the id that it had last. */
+        /** Up to release 0.5.0, each replacement changed the id. A unit keeps the one that it had last. */
         boolean hasSecondId() {
-            return lifecycle == null ? slot == 1 : lifecycle.hasSecondId();
+            return slot == 1;
         }
 
         Optional<Deployment.Stored> deployment() {
@@ -73,12 +79,13 @@ public final class UnitFile {
     /**
      * The manifests of a unit, and its running deployment. Immutable.
      *
+     * @param logSlot the slot of the serving process; the second process has the other one
      * @param isRemoved whether the keeper forgets the unit when its process has ended
      */
     record Lifecycle(
             UnitManifests.@Nullable Stored manifests,
             Deployment.@Nullable Stored deployment,
-            boolean hasSecondId,
+            int logSlot,
             boolean isRemoved) {}
 
     private UnitFile(Path path, Content content) {
@@ -119,6 +126,15 @@ public final class UnitFile {
         return Optional.ofNullable(peek(folder, unit).lifecycle())
                 .map(Lifecycle::manifests)
                 .flatMap(stored -> stored.parse(unit));
+    }
+
+    /** Whether the deployment of this file was begun for the unit, and has not succeeded. */
+    public static boolean withholds(Path folder, String unit, Manifest file) {
+        return Optional.ofNullable(peek(folder, unit).lifecycle())
+                .map(Lifecycle::manifests)
+                .map(UnitManifests.Stored::withheld)
+                .filter(source -> source.text().equals(file.source().text()))
+                .isPresent();
     }
 
     /** Whether the previous keeper has begun to remove the unit. */

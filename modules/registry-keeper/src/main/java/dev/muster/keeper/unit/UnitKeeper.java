@@ -73,8 +73,13 @@ final class UnitKeeper implements Unit {
     static UnitKeeper resume(Manifest manifest, KeeperContext context, KeeperContext.RegistryAccess registry)
             throws IOException {
         UnitKeeper keeper = new UnitKeeper(manifest, context, registry);
-        for (UnitProcess process : keeper.machine.processes()) {
-            keeper.observer(process).adopt();
+        try {
+            for (UnitProcess process : keeper.machine.processes()) {
+                keeper.observer(process).adopt();
+            }
+        } catch (IOException e) {
+            keeper.close();
+            throw e;
         }
         UnitFile.Content stored = keeper.file.content();
         keeper.act();

@@ -28,7 +28,10 @@ final class UnitPorts {
         for (Address address : addresses) {
             Integer previousPort = previous.get(address.name());
             int port = previousPort != null
-                            && (running || (address.port().isEmpty() && PortAllocator.isFree(previousPort)))
+                            && (running
+                                    || (address.port().isEmpty()
+                                            && ports.isInRange(previousPort)
+                                            && PortAllocator.isFree(previousPort)))
                     ? previousPort
                     : newPort(address);
             ports.reserve(port);

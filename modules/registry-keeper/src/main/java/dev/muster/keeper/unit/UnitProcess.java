@@ -14,6 +14,7 @@ import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.unit.Action.Step;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class UnitProcess {
     /** The watch takes two seconds to tell the JVM below a script from a helper. */
     private static final Duration JVM_TIMEOUT = Duration.ofSeconds(3);
+
+    /** An idle connection cannot be told from a slow call, so it delays the stop by {@code grace}, but at most by this time. */
+    private static final Duration MAX_CONNECTION_WAIT = Duration.ofSeconds(30);
 
     private final long start;
     private final int slot;
@@ -51,7 +55,7 @@ final class UnitProcess {
     private boolean isStandby;
     private boolean isKilled;
     private boolean isStillListed;
-    private boolean isIdle;
+    private boolean awaitsCalls;
     private @Nullable String variables;
 
     /** Continues from a record. {@code loaded} is the manifest that the keeper has now. */
@@ -72,6 +76,7 @@ final class UnitProcess {
         this.launch = details.launch();
         this.variables = details.variables();
         this.isStillListed = details.isStillListed();
+        this.awaitsCalls = details.awaitsCalls();
         this.error = new PendingError(details.mark());
         this.actions = actions;
         this.since = now;
@@ -86,7 +91,7 @@ final class UnitProcess {
                 ports,
                 claim,
                 new ProcessRecord.Details(
-                        phase, manifest.source(), sizes, error.mark(), launch, variables, isStillListed));
+                        phase, manifest.source(), sizes, error.mark(), launch, variables, isStillListed, awaitsCalls));
     }
 
     long start() {
@@ -159,9 +164,13 @@ final class UnitProcess {
         return isStillListed && phase == Phase.DRAINING;
     }
 
-    /** Whether the drained process was seen without a connection. */
-    boolean isIdle() {
-        return isIdle;
+    /** Whether only open connections keep the process from being stopped; see {@link #idle}. */
+    boolean awaitsIdle(Instant now) {
+        return awaitsCalls
+                && phase == Phase.DRAINING
+                && isDrained(now)
+                && !hasElapsed(
+                        manifest.drain().plus(Collections.min(List.of(manifest.grace(), MAX_CONNECTION_WAIT))), now);
     }
 
     /** Whether the instance of the unit describes the other process. */
@@ -248,7 +257,7 @@ final class UnitProcess {
     }
 
     void idle() {
-        isIdle = true;
+        awaitsCalls = false;
     }
 
     /** Applies the policies of a manifest. */
@@ -261,13 +270,21 @@ final class UnitProcess {
 
     /** Continues the registration of another process, so that the overrides of operators stay. */
     void inheritClaim(UnitProcess other) {
-        if (!other.claim.isEmpty() && key().equals(other.key())) {
+        if (!other.claim.isEmpty()
+                && manifest.listing()
+                        .flatMap(own -> other.manifest.listing().filter(its -> isSameInstance(own, its)))
+                        .isPresent()) {
             claim = other.claim;
         }
     }
 
-    private Optional<List<String>> key() {
-        return manifest.listing().map(listing -> List.of(listing.namespace(), listing.service(), listing.id()));
+    /** An empty namespace stands for that of the keeper, which the other one may name. */
+    private static boolean isSameInstance(Manifest.Listing one, Manifest.Listing other) {
+        return one.service().equals(other.service())
+                && one.id().equals(other.id())
+                && (one.namespace().equals(other.namespace())
+                        || one.namespace().isEmpty()
+                        || other.namespace().isEmpty());
     }
 
     void observed(Observation observation, Instant now) {
@@ -315,11 +332,16 @@ final class UnitProcess {
         }
     }
 
-    /** Begins the stop procedure, but the drain only when callers know of it; see {@link #unlisted}. */
-    void retireWhenUnlisted(Instant now) {
+    /**
+     * Begins the stop procedure, but the drain only when callers know of it; see {@link #unlisted}.
+     *
+     * @param hasTime whether the stop may wait for open connections, because nobody waits for the next process
+     */
+    void retireWhenUnlisted(boolean hasTime, Instant now) {
         if (isActive()) {
             retire(now);
             isStillListed = wasReady;
+            awaitsCalls = wasReady && hasTime;
         }
     }
 
@@ -364,7 +386,7 @@ final class UnitProcess {
 
     /** Takes the next step of the stop procedure, if one is due. */
     void tick(Instant now) {
-        if (phase == Phase.DOWN || !isDrained(now) || now.isBefore(keptUntil)) {
+        if (phase == Phase.DOWN || !isDrained(now) || awaitsIdle(now) || now.isBefore(keptUntil)) {
             return;
         }
         if (phase == Phase.DRAINING) {
@@ -432,7 +454,7 @@ final class UnitProcess {
     private void enter(Phase next, Instant now) {
         phase = next;
         isStillListed = false;
-        isIdle = false;
+        awaitsCalls = false;
         since = now;
         publish();
     }

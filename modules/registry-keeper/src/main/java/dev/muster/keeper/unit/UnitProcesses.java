@@ -57,7 +57,7 @@ final class UnitProcesses {
                 stored.deployment().map(Deployment.Stored::lastStart).orElse(0L));
         ProcessRecord second = stored.second();
         if (second != null) {
-            UnitProcess other = restore(second, loaded.apply(second), Phase.STOPPING, now);
+            UnitProcess other = restore(second.withSlot(1 - current.slot()), loaded.apply(second), Phase.STOPPING, now);
             other.standBy();
             lastStart = Math.max(lastStart, other.start());
             if (other.start() > current.start()) {
@@ -87,6 +87,7 @@ final class UnitProcesses {
                     WatchMark.NONE,
                     PidFile.Launch.UNKNOWN,
                     null,
+                    false,
                     false);
         }
         return new UnitProcess(record, details, manifest, actions, now);
@@ -166,7 +167,7 @@ final class UnitProcesses {
     private void advance(Replacement running, Instant now) {
         UnitProcess old = running.old();
         if (running.target().isPresent() && !running.overlaps()) {
-            old.retireWhenUnlisted(now);
+            old.retireWhenUnlisted(old.manifest().source().copy() > 0, now);
         } else if (!running.overlaps() || (successor == null && running.target().isEmpty() && !mayStillOverlap())) {
             old.retire(now);
         } else if (running.isDue(now) && (old.isServing() || old.phase() == Phase.HUNG)) {
@@ -176,7 +177,7 @@ final class UnitProcesses {
                 successor = next;
             } else if (successor.isStandby() && successor.phase() == Phase.READY) {
                 successor.takeOver(old);
-                old.retireWhenUnlisted(now);
+                old.retireWhenUnlisted(running.target().isPresent(), now);
             }
         }
         running.incident().ifPresent(incident -> diagnose(running, incident, now));
@@ -253,7 +254,7 @@ final class UnitProcesses {
             }
             all().stream()
                     .filter(process -> process.start() > running.old().start())
-                    .forEach(process -> process.retireWhenUnlisted(now));
+                    .forEach(process -> process.retireWhenUnlisted(process.isStandby(), now));
             fail(reason);
         }
     }
@@ -280,6 +281,7 @@ final class UnitProcesses {
         for (UnitProcess process : all()) {
             process.retire(now);
             process.unlisted(now);
+            process.idle();
         }
     }
 

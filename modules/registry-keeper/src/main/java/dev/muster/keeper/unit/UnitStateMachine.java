@@ -87,12 +87,13 @@ final class UnitStateMachine {
         List<UnitProcess> all = processes.all();
         UnitProcess first = all.get(0);
         ProcessRecord record = first.toRecord();
+        int idSlot = hasSecondId ? 1 : 0;
         return new UnitFile.Content(
                 toRecord(first.phase()),
                 record.ports(),
                 record.claim(),
-                record.slot(),
-                all.size() > 1 ? all.get(1).toRecord() : null,
+                idSlot,
+                all.size() > 1 ? all.get(1).toRecord().withSlot(1 - idSlot) : null,
                 memory.toRecord(first.error().mark().counts()),
                 record.details(),
                 processes.replacement().map(Replacement::toRecord).orElse(null),
@@ -100,7 +101,7 @@ final class UnitStateMachine {
                 new UnitFile.Lifecycle(
                         manifests.toRecord(),
                         deployments.running().map(Deployment::toRecord).orElse(null),
-                        hasSecondId,
+                        first.slot(),
                         deployments.isRemoved()));
     }
 

@@ -4,6 +4,7 @@ package dev.muster.keeper.unit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the drain of a replaced process begins: when neither the list nor a route of this host leads to it any more. No I/O; not
@@ -18,6 +19,9 @@ final class Unlisting {
 
     private final UnitProcesses processes;
     private boolean isForced;
+
+    /** The process to which callers were to be sent when that was refused. */
+    private @Nullable UnitProcess refused;
 
     Unlisting(UnitProcesses processes) {
         this.processes = processes;
@@ -54,8 +58,11 @@ final class Unlisting {
         boolean isUrgent =
                 isForced || (processes.isHealing(process) && publication.state() == Publication.State.AWAITS_ROUTES);
         if (failure.isPresent()) {
+            refused = processes.serving() == process ? null : processes.serving();
             processes.abort(failure.get(), now);
-        } else if (!publication.isPending() || (isUrgent && waited.compareTo(SHORT_WAIT) >= 0)) {
+        } else if (publication.equals(Publication.DONE)
+                || (publication.isRefused() && (process == refused || processes.isHealing(process)))
+                || (isUrgent && waited.compareTo(SHORT_WAIT) >= 0)) {
             process.unlisted(now);
         }
     }
@@ -64,8 +71,7 @@ final class Unlisting {
     private static Optional<String> failure(Replacement running, Publication publication, Duration waited) {
         return switch (publication.state()) {
             case DONE -> Optional.empty();
-            case REFUSED_BY_PROXY -> Optional.of(publication.text());
-            case REFUSED_BY_REGISTRY -> Optional.of(publication.text()).filter(text -> running.overlaps());
+            case REFUSED_BY_PROXY, REFUSED_BY_REGISTRY -> Optional.of(publication.text());
             case AWAITS_REGISTRY, AWAITS_ROUTES ->
                 Optional.of(publication.text() + " did not confirm the drain")
                         .filter(text -> !running.overlaps() && waited.compareTo(LONG_WAIT) >= 0);

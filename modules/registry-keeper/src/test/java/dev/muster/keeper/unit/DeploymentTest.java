@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.unit.Action.Step;
 import dev.muster.support.Seeds;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +143,30 @@ final class DeploymentTest {
         assertThat(host.steps).doesNotContain(Step.STOP);
         host.run(5);
         assertOutcome("pid 2 (version v2) is ready");
+    }
+
+    @Test
+    void removalWaitsForARefusingProxyAndThenForConnections() {
+        start();
+        host.programs.get(1L).hasConnections = true;
+        host.answer = new Publication(Publication.State.REFUSED_BY_PROXY, "no route");
+        host.machine.deployments().remove(host.now);
+        host.run(60);
+        host.answer = Publication.DONE;
+        host.run(8);
+        assertThat(host.steps).doesNotContain(Step.STOP);
+        host.run(8);
+        assertThat(host.programs).isEmpty();
+    }
+
+    @Test
+    void fileShowsTheSameIdToAnEarlierRelease() {
+        start();
+        deploy("v2");
+        host.run(10);
+        host.startKeeper();
+        assertThat(host.machine.serving().slot()).isEqualTo(1);
+        assertThat(host.machine.toContent(List.of()).slot()).isZero();
     }
 
     @Test

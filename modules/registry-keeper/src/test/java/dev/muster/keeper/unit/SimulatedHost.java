@@ -191,7 +191,7 @@ final class SimulatedHost {
         }
         report(process, List.of());
         machine.timedOut(process, now);
-        if (!program.hasConnections) {
+        if (!program.hasConnections && process.awaitsIdle(now)) {
             process.idle();
         }
         if (program.hangs) {

@@ -4,6 +4,7 @@ package dev.muster.client.internal.registration;
 import static dev.muster.client.internal.Outcomes.done;
 import static dev.muster.client.internal.Outcomes.failure;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.muster.client.Change;
 import dev.muster.client.InstanceStatus;
@@ -40,6 +41,34 @@ final class RegistrationUpdateTest extends RegistrationFixture {
         assertThat(request.getUpdate().getMetadata().getEntriesMap()).containsExactly(Map.entry("a", "b"));
         assertThat(request.getUpdate().hasWeight()).isFalse();
         assertThat(me.instance().status()).isEqualTo(InstanceStatus.DRAINING);
+    }
+
+    @Test
+    void replacementKeepsTheIncarnationAndDropsUnansweredUpdates() {
+        Registration me = registered(5);
+        CompletableFuture<Void> update = me.updateAsync(InstanceUpdate.none().weight(7));
+        current().request();
+
+        me.replace(me.instance().version("v2").weight(9));
+        RegisterRequest request = current().request().getRegister();
+
+        assertThat(request.getSupersedes()).isEqualTo(5);
+        assertThat(request.getInstance().getVersion()).isEqualTo("v2");
+        assertThat(request.getInstance().getWeight()).isEqualTo(9);
+        assertThat(me.state()).isEqualTo(State.REGISTERING);
+        assertThat(failure(update).fate()).isEqualTo(MusterException.Fate.UNKNOWN);
+        assertThatThrownBy(() -> me.replace(TestClient.instance("other"))).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void formerValuesAreDeregisteredAfterARefusedReplacement() {
+        Registration me = registered(5);
+        me.replace(me.instance().version("v2"));
+        current().refuse(current().request(), Reason.REASON_INVALID);
+
+        var unused = me.drainAsync(Duration.ZERO);
+
+        assertThat(current().request().getDeregister().getIncarnation()).isEqualTo(5);
     }
 
     @Test
