@@ -62,6 +62,9 @@ public final class Rollout {
     private Optional<String> failure = Optional.empty();
     private List<String> log = List.of();
 
+    /** The former manifest of the present unit, while the registry decides on its new id. */
+    private Optional<Manifest> beforeRename = Optional.empty();
+
     /** Begins a rollout. No other one, and no deployment, may be running. */
     public Rollout(HostUnits units, Manifests defined, Plan plan, boolean isForced, Instant now) {
         this.units = units;
@@ -149,6 +152,9 @@ public final class Rollout {
 
     /** Here and below, the result says whether the change is complete. */
     private boolean begin(PlannedChange planned, Instant now) throws IOException {
+        if (beforeRename.isPresent()) {
+            return isRenamed(units.find(planned.unit()).orElseThrow(), now);
+        }
         if (isCancelled && planned.verb() != PlannedChange.Verb.KEEP) {
             return fail("cancelled by an operator");
         }
@@ -174,20 +180,44 @@ public final class Rollout {
                     .isEmpty();
             return mayStop(unit.get(), overlaps, now) && deploy(unit.get(), target.manifest(), false);
         }
-        return load(unit.get(), change);
+        beforeRename =
+                Optional.of(unit.get().manifest()).filter(former -> !id(former).equals(id(target.manifest())));
+        load(unit.get(), target.manifest());
+        if (change.verb() == PlannedChange.Verb.UPDATE) {
+            say("has the new manifest, and " + change.way());
+        }
+        return beforeRename.isEmpty();
     }
 
-    private boolean load(Unit unit, PlannedChange change) throws IOException {
-        Manifest manifest = change.target().orElseThrow().manifest();
+    /** Another host may hold the new id. The unit then returns to its former one, which is still registered. */
+    private boolean isRenamed(Unit unit, Instant now) throws IOException {
+        Publication publication = unit.publication();
+        if (publication.isRefusedByRegistry() && !isForced) {
+            Manifest refused = unit.manifest();
+            load(unit, beforeRename.orElseThrow());
+            unit.deployer().ifPresent(deployer -> deployer.withhold(refused));
+            return fail(publication.text() + "; the unit keeps its former manifest");
+        }
+        if (publication.isPending()) {
+            if (now.isBefore(since.plus(REGISTRY_TIMEOUT))) {
+                return false;
+            }
+            say("its new id is not confirmed by " + publication.text());
+        }
+        beforeRename = Optional.empty();
+        return true;
+    }
+
+    private static Optional<String> id(Manifest manifest) {
+        return manifest.listing().map(Manifest.Listing::id);
+    }
+
+    private void load(Unit unit, Manifest manifest) throws IOException {
         if (manifest.hasProcess()) {
             unit.deployer().orElseThrow().load(manifest);
         } else if (!manifest.equals(unit.manifest())) {
             var unused = units.add(manifest);
         }
-        if (change.verb() == PlannedChange.Verb.UPDATE) {
-            say("has the new manifest, and " + change.way());
-        }
-        return true;
     }
 
     private boolean start(Manifest manifest, Instant now) throws IOException {

@@ -22,6 +22,10 @@ public record Publication(State state, String text) {
         return state == State.AWAITS_REGISTRY || state == State.AWAITS_ROUTES;
     }
 
+    public boolean isRefusedByRegistry() {
+        return state == State.REFUSED_BY_REGISTRY;
+    }
+
     public boolean isRefused() {
         return state != State.DONE && !isPending();
     }
