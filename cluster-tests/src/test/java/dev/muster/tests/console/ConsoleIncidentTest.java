@@ -10,6 +10,7 @@ import dev.muster.client.LockRequest;
 import dev.muster.client.MusterClient;
 import dev.muster.client.MusterLock;
 import dev.muster.client.ServiceInstance;
+import dev.muster.reserved.IncidentType;
 import dev.muster.testing.ClusterTest;
 import dev.muster.testing.TestCluster;
 import dev.muster.testing.TestNode;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,6 +94,25 @@ final class ConsoleIncidentTest {
         browser.awaitTexts("td.state", "held", "held", "held", "held");
         browser.go("hosts?host=10.0.9.2&find=held");
         browser.awaitText("4 of 4 rows");
+    }
+
+    @Test
+    void onlyAFailedDeploymentLooksLikeAFault(TestCluster cluster) {
+        MusterClient client = cluster.client();
+        for (IncidentType type : List.of(
+                IncidentType.DEPLOYMENT_STARTED,
+                IncidentType.DEPLOYMENT_SUCCEEDED,
+                IncidentType.DEPLOYMENT_FAILED,
+                IncidentType.PROCESS_UNREADY)) {
+            client.events().append(type.eventKind(), "orders: pid 7", Optional.empty());
+        }
+
+        Browser browser = BROWSER.open(cluster.node(1), "keepers");
+
+        browser.awaitTexts("td.name .level.planned", "deployment started");
+        browser.awaitTexts("td.name .level.ok", "deployment succeeded");
+        browser.awaitTexts("td.name .level.bad", "deployment failed");
+        browser.awaitTexts("td.name .level.warn", "runs, but is not ready");
     }
 
     @Test

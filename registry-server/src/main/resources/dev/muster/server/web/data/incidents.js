@@ -9,6 +9,7 @@ export const INCIDENTS = new Map(
     process_pid_is_not_alive: 'ended',
     process_pid_is_not_alive_add_to_restart_list: 'will be restarted',
     process_hung: 'hung',
+    process_unready: 'runs, but is not ready',
     crash_loop_backoff: 'ended again, its next start is delayed',
     gave_up: 'given up after too many restarts',
     memory_error_with_restart_before: 'ran out of memory, is replaced by a larger process',
@@ -16,6 +17,9 @@ export const INCIDENTS = new Map(
     memory_error_without_restart: 'ran out of memory, gets no larger size',
     routes_kept_back: 'proxy refused new routes',
     not_listed: 'runs, but is not registered',
+    deployment_started: 'deployment started',
+    deployment_succeeded: 'deployment succeeded',
+    deployment_failed: 'deployment failed',
     interrupted: 'keeper ended before it reported the result',
   }),
 );

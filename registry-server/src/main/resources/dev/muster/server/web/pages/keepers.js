@@ -83,7 +83,7 @@ export const view = ({ keepers, total, next, incidents, isComplete }, { paramete
       <//>`
     }
   <//>
-  <${Card} title="Newest incidents"
+  <${Card} title="Newest incidents and deployments"
     tools=${Link({ to: ['events'], parameters: { types: KEEPER_EVENTS }, text: 'All incidents' })}>
     <${EventTable} events=${incidents.slice(0, SHOWN_INCIDENTS)} />
     ${incidents.length > SHOWN_INCIDENTS && html`<p class="card-foot">These are the newest ${SHOWN_INCIDENTS}.</p>`}

@@ -14,7 +14,15 @@ import { Update } from './update.js';
 const OPEN_UPDATES = 3;
 
 /** Types and kinds of events that report trouble. */
-const BAD = ['instance-expired', 'lease-expired', 'session-expired', 'keeper-lost', 'gave_up', 'process_hung'];
+const BAD = [
+  'instance-expired',
+  'lease-expired',
+  'session-expired',
+  'keeper-lost',
+  'gave_up',
+  'process_hung',
+  'deployment_failed',
+];
 const WARNING = [
   'instance-fenced',
   'lease-held',
@@ -22,6 +30,7 @@ const WARNING = [
   'clock-jump',
   'client-interrupted',
   'crash_loop_backoff',
+  'process_unready',
 ];
 
 /** @param {LogEvent} event */
@@ -30,7 +39,7 @@ const isUpdate = ({ type }) => type === 'instance-updated';
 /** @param {LogEvent} event */
 function severityOf({ type, kind, status, maintenance }) {
   // An event does not say whether a drain comes from maintenance. Either way somebody wants it.
-  if (maintenance || status === 'draining') {
+  if (maintenance || status === 'draining' || kind === 'deployment_started') {
     return 'planned';
   }
   if (BAD.includes(kind || type) || status === 'down') {
@@ -39,7 +48,7 @@ function severityOf({ type, kind, status, maintenance }) {
   if (WARNING.includes(kind || type)) {
     return 'warn';
   }
-  return status === 'up' ? 'ok' : 'off';
+  return status === 'up' || kind === 'deployment_succeeded' ? 'ok' : 'off';
 }
 
 /**
