@@ -41,6 +41,7 @@ cgroup_of() { echo "$rack/cgroup/rack-$(readlink /proc/1/ns/pid | tr -dc 0-9)-$1
 
 # Starts a host. With "systemd" that is its first process, with "container" that of the image or another command, else a shell,
 # which starts the keeper like a script for boot. usage: power_on HOST systemd|shell|container [COMMAND...]
+# With "systemd bare", systemd knows none of the units of this machine.
 power_on() {
   local host=$1 init=$2 cgroup
   mkdir -p "$rack/$host/"{disk,work,root}
@@ -224,11 +225,28 @@ boot() {
   pivot_root . mnt/machine
   cd /
   umount -l mnt/machine
+  if [[ $init == systemd && ${3:-} == bare ]]; then become_bare_systemd; fi
   if [[ $init == systemd ]]; then exec env -i container=rack /lib/systemd/systemd; fi
   export PATH=/usr/sbin:/usr/bin:/sbin:/bin
   /usr/sbin/sshd -f /etc/ssh/rack
   if [[ -e /etc/muster/start-keeper ]]; then /etc/muster/start-keeper; fi
   while :; do sleep 1000; done
+}
+
+# Runs systemd with only the targets of a boot and a shutdown. It cannot change settings of the kernel.
+become_bare_systemd() {
+  local units=/run/bare target
+  mount --rbind /proc/sys /proc/sys
+  mount -o remount,ro,bind /proc/sys
+  mkdir -p "$units/none"
+  for target in sysinit basic network-online multi-user; do echo '[Unit]' >"$units/$target.target"; done
+  printf '%s\n' '[Unit]' DefaultDependencies=no >"$units/shutdown.target"
+  printf '%s\n' '[Unit]' DefaultDependencies=no {Requires,After}=shutdown.target SuccessAction=exit-force >"$units/end.service"
+  for target in poweroff reboot; do
+    printf '%s\n' '[Unit]' DefaultDependencies=no {Requires,After}=end.service >"$units/$target.target"
+  done
+  exec env -i container=rack "SYSTEMD_UNIT_PATH=/etc/systemd/system:$units" SYSTEMD_{,ENVIRONMENT_}GENERATOR_PATH="$units/none" \
+    /lib/systemd/systemd --unit=multi-user.target
 }
 
 # Makes a host look newly installed: it has a name, which resolves to the host itself only, an ssh server with a strict

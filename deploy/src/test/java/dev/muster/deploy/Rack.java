@@ -103,6 +103,12 @@ final class Rack {
         rack("power_on", host, systemd && Files.exists(SYSTEMD) ? "systemd" : "shell");
     }
 
+    /** Switches a host on whose systemd has no units but those of the test. Skips the test if there is no systemd. */
+    void powerOnBare(String host) throws IOException, InterruptedException {
+        assumeTrue(Files.exists(SYSTEMD), "skipped: there is no " + SYSTEMD);
+        rack("power_on", host, "systemd", "bare");
+    }
+
     /** Makes an image known, which all containers have, with these variables for its program. */
     void load(Path image, String... variables) throws IOException, InterruptedException {
         rack(

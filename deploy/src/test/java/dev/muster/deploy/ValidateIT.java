@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,35 @@ final class ValidateIT {
                         .text())
                 .startsWith("{")
                 .contains("\"host\": \"10.0.0.5\"");
+    }
+
+    @Test
+    void noExampleGetsAWarning() throws Exception {
+        Path manifests = Files.createDirectory(folder.resolve("manifests"));
+        Path secrets = Files.createTempFile(folder, "secrets", ".env");
+        List<Path> examples;
+        try (Stream<Path> files = Files.list(Rack.DISTRIBUTION.resolve("conf/keeper"))) {
+            examples = files.filter(Files::isRegularFile).toList();
+        }
+        for (Path example : examples) {
+            String text = Files.readString(example)
+                    .replaceAll("(?m)^folder: .*", "folder: " + folder)
+                    .replaceAll("/[\\w/.]*bin/[\\w.]+", "/bin/sh")
+                    .replace("/var/lib/muster-nginx", folder.toString())
+                    .replace("/etc/reports/secrets.env", secrets.toString())
+                    .replace("user: postgres", "user: root");
+            Path file = manifests.resolve(example.getFileName().toString().replace(".example", ""));
+            Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString("rw-------"));
+        }
+        Files.setPosixFilePermissions(manifests, PosixFilePermissions.fromString("rwx------"));
+
+        Result result =
+                Script.run(folder, Map.of(), LAUNCHER, "keeper", "validate", "-w", "simple", manifests.toString());
+
+        assertThat(result.lines())
+                .hasSameSizeAs(examples)
+                .allMatch(line -> line.contains("\t"), "a row, not a warning");
+        assertThat(result.code()).isZero();
     }
 
     private void manifest(String unit, String endpoint) throws IOException {

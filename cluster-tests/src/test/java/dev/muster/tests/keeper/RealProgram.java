@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -28,9 +29,7 @@ enum RealProgram {
 
     /** Writes a manifest with {@code port: auto}, the probes of the example manifest, and further lines. */
     void define(KeptUnit unit, String service, int jdk, String jvmOptions, String further) throws IOException {
-        if (!Files.isDirectory(BUILD.resolve("classes").resolve(PACKAGE))) {
-            throw Programs.skipped("the application is not built; use the profile applications");
-        }
+
         String options = unit.mark() + " -XX:TieredStopAtLevel=1 " + jvmOptions;
         String process = switch (this) {
             case SPRING -> spring(Programs.jdk(jdk), options, unit.host().folder());
@@ -52,14 +51,30 @@ enum RealProgram {
                 .replace("${host}", "127.0.0.1");
     }
 
+    /** Returns the jars that the application needs in Spring Boot. */
+    static List<Path> springJars() throws IOException {
+        return Stream.of(Files.readString(classes().resolveSibling("run.classpath"))
+                        .strip()
+                        .split(File.pathSeparator, -1))
+                .filter(WEB_JARS.asPredicate())
+                .map(Path::of)
+                .toList();
+    }
+
+    /** Returns the classes of the application. Skips the test if they are missing. */
+    static Path classes() {
+        Path classes = BUILD.resolve("classes");
+        if (!Files.isDirectory(classes.resolve(PACKAGE))) {
+            throw Programs.skipped("the application is not built; use the profile applications");
+        }
+        return classes;
+    }
+
     private static String spring(Path jdk, String options, Path folder) throws IOException {
         // Links keep the command line short.
         Path jars = Files.createDirectories(folder.resolve("lib"));
-        for (String jar :
-                Files.readString(BUILD.resolve("run.classpath")).strip().split(File.pathSeparator, -1)) {
-            if (WEB_JARS.matcher(jar).find()) {
-                Files.createSymbolicLink(jars.resolve(Path.of(jar).getFileName()), Path.of(jar));
-            }
+        for (Path jar : springJars()) {
+            Files.createSymbolicLink(jars.resolve(jar.getFileName()), jar);
         }
         return """
                 argv: ['%s/bin/java', %s, '-Djava.io.tmpdir=%s', -cp, '%s/classes:%s/*',
@@ -67,7 +82,8 @@ enum RealProgram {
                 """.formatted(jdk, options.replace(" ", ", "), folder, BUILD, jars);
     }
 
-    private static String tomcat(Path jdk, String options, Path base) throws IOException {
+    /** Creates a CATALINA_BASE with the application, and returns the start script. */
+    static Path installTomcat(Path base, String address) throws IOException {
         Path script = Programs.find("catalina.sh").toRealPath();
         Path configuration = script.getParent().resolveSibling("etc");
         if (!Files.isDirectory(configuration)) {
@@ -75,13 +91,18 @@ enum RealProgram {
         }
         copy(configuration, base.resolve("conf"));
         copy(
-                BUILD.resolve("classes").resolve(PACKAGE),
+                classes().resolve(PACKAGE),
                 base.resolve("webapps/ROOT/WEB-INF/classes").resolve(PACKAGE));
         Files.createDirectories(base.resolve("temp"));
         Path server = base.resolve("conf/server.xml");
         Files.writeString(
                 server,
-                Files.readString(server).replace("port=\"8080\"", "address=\"127.0.0.1\" port=\"${http.port}\""));
+                Files.readString(server).replace("port=\"8080\"", "address=\"" + address + "\" port=\"${http.port}\""));
+        return script;
+    }
+
+    private static String tomcat(Path jdk, String options, Path base) throws IOException {
+        Path script = installTomcat(base, "127.0.0.1");
         return """
                 argv: ['%s', run]
                 environment: {JAVA_HOME: '%s', CATALINA_BASE: '%s', CATALINA_OPTS: '%s -Dhttp.port=${port.http}'}

@@ -7,10 +7,12 @@ import static org.awaitility.Awaitility.await;
 import dev.muster.client.ServiceInstance;
 import dev.muster.client.ServiceView;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -72,6 +74,18 @@ final class Traffic implements AutoCloseable {
         });
     }
 
+    /** Sends each request once, to the instances of a view in turn, on a connection of its own. */
+    static Traffic withoutRetries(ServiceView view, String path, int perSecond) {
+        AtomicLong turn = new AtomicLong();
+        return new Traffic(perSecond, () -> getAndClose(next(view, turn).resolve(path)));
+    }
+
+    /** Like {@link #withoutRetries}, but idle connections stay open. */
+    static Traffic pooled(ServiceView view, int perSecond) {
+        AtomicLong turn = new AtomicLong();
+        return new Traffic(perSecond, () -> get(next(view, turn)));
+    }
+
     /** Returns the number of responses with status 200. */
     long answered() {
         return answered.get();
@@ -118,6 +132,28 @@ final class Traffic implements AutoCloseable {
         } catch (InterruptedException e) {
             // The traffic was closed.
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private static URI next(ServiceView view, AtomicLong turn) throws IOException {
+        List<ServiceInstance> instances = view.instances();
+        if (instances.isEmpty()) {
+            throw new IOException("the view has no instance");
+        }
+        ServiceInstance instance = instances.get((int) (turn.getAndIncrement() % instances.size()));
+        return URI.create("http://" + instance.endpoint("http").address() + "/");
+    }
+
+    private static int getAndClose(URI address) throws IOException {
+        try (Socket socket = new Socket(address.getHost(), address.getPort())) {
+            socket.setSoTimeout((int) REQUEST_TIMEOUT.toMillis());
+            socket.getOutputStream()
+                    .write(("GET " + address.getPath() + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (response.isEmpty()) {
+                throw new IOException(address + " closed the connection without a response");
+            }
+            return Integer.parseInt(response.split(" ", 3)[1]);
         }
     }
 

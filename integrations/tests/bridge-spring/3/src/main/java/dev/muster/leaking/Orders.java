@@ -12,6 +12,7 @@ final class Orders {
     private static final int MEGABYTE = 1 << 20;
     private static final int ORDER_BYTES = 4096;
     private static final int BUFFER_MEGABYTES = 8;
+    private static final Duration SLOW_CALL = Duration.ofSeconds(5);
 
     /** Large, so that other threads mostly find memory: a JVM has stack traces only for its first few errors. */
     private static final int CHUNK_MEGABYTES = 4;
@@ -27,6 +28,7 @@ final class Orders {
             case "/" -> order();
             case "/leak" -> leakWithin(Duration.ofSeconds(Long.parseLong(query)));
             case "/flood" -> flood();
+            case "/slow" -> slow();
             case "/heap" ->
                 ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                         .getVMOption("MaxHeapSize")
@@ -42,6 +44,16 @@ final class Orders {
             allocate(buffers, megabytes);
         } finally {
             buffers.clear();
+        }
+    }
+
+    private static String slow() {
+        try {
+            Thread.sleep(SLOW_CALL.toMillis());
+            return "ok";
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
         }
     }
 
