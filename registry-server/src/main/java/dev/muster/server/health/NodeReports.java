@@ -30,6 +30,9 @@ public final class NodeReports {
     /** Line breaks, other control characters and unpaired surrogates: the registry rejects a text that contains any. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\s\\p{C}\\p{Zl}\\p{Zp}]+");
 
+    /** The report of a fault begins with "NAME: ", and that of its end with "NAME is over: ". */
+    private static final Pattern FAULT = Pattern.compile("[A-Z]+(_[A-Z]+)+: ");
+
     private final String node;
     private final PeerCalls calls;
     private final EventLoop loop;
@@ -63,7 +66,11 @@ public final class NodeReports {
 
     /** Like {@link #add}. The future completes when a leader has committed the report, which may never happen. */
     synchronized CompletableFuture<Void> send(String text) {
-        LOG.info("{}", text);
+        if (isFault(text)) {
+            LOG.warn("{}", text);
+        } else {
+            LOG.info("{}", text);
+        }
         if (pending.size() == MAX_PENDING) {
             pending.removeFirst();
         }
@@ -71,6 +78,10 @@ public final class NodeReports {
         pending.add(report);
         loop.execute(deliveries::start);
         return report.delivered();
+    }
+
+    static boolean isFault(String text) {
+        return FAULT.matcher(text).lookingAt();
     }
 
     private synchronized boolean hasPending() {

@@ -120,8 +120,8 @@ final class PeerMonitor {
     }
 
     /**
-     * Runs all checks once. If the client port of a member does not answer, its other checks do not run, so that a
-     * stopped member is reported as one failure.
+     * Runs all checks once. If the client port of a member does not answer, only the MTU is checked, and only while
+     * pings arrive, so that a stopped member is reported as one failure.
      */
     void run() {
         List<Peer> others = others();
@@ -129,7 +129,9 @@ final class PeerMonitor {
         clientPorts.run(others);
         raftPorts.run(clientPorts.passing());
         clientPorts.failing().forEach(this::observeRaftPort);
-        largePackets.run(raftPorts.passing());
+        // A wrong MTU can also block the connection to the client port.
+        largePackets.run(Stream.concat(raftPorts.passing().stream(), answeringOnlyPings())
+                .toList());
         packetLoss.run(raftPorts.passing());
         logReplication.run(raftPorts.passing());
     }
@@ -150,9 +152,7 @@ final class PeerMonitor {
     /** The links that carry only some traffic. A member that answers at neither port has probably stopped. */
     Stream<LinkFault> linkFaults() {
         return Stream.of(
-                        clientPorts.failing().stream()
-                                .filter(peer -> observations(peer).answersPings)
-                                .map(peer -> new LinkFault(peer.node(), LinkFault.Traffic.CLIENT_PORT)),
+                        answeringOnlyPings().map(peer -> new LinkFault(peer.node(), LinkFault.Traffic.CLIENT_PORT)),
                         raftPorts.failing().stream()
                                 .map(peer -> new LinkFault(peer.node(), LinkFault.Traffic.RAFT_PORT)),
                         largePackets.failing().stream()
@@ -162,7 +162,13 @@ final class PeerMonitor {
 
     /** The problems that stop large writes, one sentence each. */
     List<String> urgentWarnings() {
-        return largePackets.problems();
+        return largePackets.problems().stream()
+                .map(problem -> problem + "; compare the MTU of both hosts and of the network between them")
+                .toList();
+    }
+
+    private Stream<Peer> answeringOnlyPings() {
+        return clientPorts.failing().stream().filter(peer -> observations(peer).answersPings);
     }
 
     private void observeRaftPort(Peer peer) {

@@ -63,10 +63,15 @@ final class FollowerReadiness {
         if (isRecent(newestApplied)) {
             return Optional.empty();
         }
-        return last.commitIndex() < 0
-                ? Optional.of("the leader has not committed an entry yet")
-                : Optional.of("it is catching up: it has applied log entry "
-                        + Math.max(0, applied.get().getIndex()) + " of " + last.commitIndex());
+        if (last.commitIndex() < 0) {
+            return Optional.of("the leader has not committed an entry yet");
+        }
+        long index = applied.get().getIndex();
+        return Optional.of(
+                index >= last.commitIndex()
+                        ? "it waits for the first commit of the leader of term " + last.term()
+                        : "it is catching up: it has applied log entry " + Math.max(0, index) + " of "
+                                + last.commitIndex());
     }
 
     private void update() {

@@ -24,6 +24,14 @@ final class NodeReportsTest {
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
     @Test
+    void onlyTheBeginOfAFaultIsAWarning() {
+        assertThat(NodeReports.isFault("LINK_DOWN: n1 has not reached n2")).isTrue();
+        assertThat(NodeReports.isFault("LINK_DOWN is over: n1 reaches n2 again"))
+                .isFalse();
+        assertThat(NodeReports.isFault("started version 1")).isFalse();
+    }
+
+    @Test
     void reportsReachTheLogAlthoughTheTaskThatSendsThemThrewOnce() {
         Replica replica = Replicas.inline();
         try (ThreadEventLoop loop = new ThreadEventLoop("reports", (task, cause) -> failures.add(task + ": " + cause));

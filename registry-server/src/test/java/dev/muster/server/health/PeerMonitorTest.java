@@ -121,6 +121,15 @@ final class PeerMonitorTest {
     }
 
     @Test
+    void wrongMtuIsNamedAlthoughItAlsoBlocksTheClientPort() {
+        clientPort.close();
+        largePing.set(CompletableFuture.failedFuture(new IOException("Read timed out")));
+
+        awaitReport("LINK_MTU: ");
+        assertThat(monitor.urgentWarnings()).singleElement().asString().contains("; compare the MTU of both hosts");
+    }
+
+    @Test
     void cutLinkNamesBothPorts() throws IOException {
         clientPort.close();
         awaitReport("HOST_GREY: node n2 has not answered");

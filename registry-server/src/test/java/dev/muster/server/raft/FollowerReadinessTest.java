@@ -31,7 +31,7 @@ final class FollowerReadinessTest {
     @Test
     void commitIndexOfALeaderThatCommittedNothingInItsTermDoesNotCount() {
         readiness.onAppendRequest(2, 526);
-        assertThat(readiness.notReadyReason()).isPresent();
+        assertThat(readiness.notReadyReason()).contains("it waits for the first commit of the leader of term 2");
         apply(2, 3021);
         assertThat(readiness.notReadyReason()).isEmpty();
     }

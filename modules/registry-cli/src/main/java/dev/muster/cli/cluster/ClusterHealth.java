@@ -15,6 +15,12 @@ import java.util.stream.Stream;
 /** Finds the problems of a cluster in the status of its nodes. Pure functions. */
 public final class ClusterHealth {
     private static final String CLUSTER = "cluster";
+    private static final String OPEN_PORT =
+            "open this port in the firewalls of both hosts and of the network between them";
+    private static final String CLIENT_PORT_REMEDY = OPEN_PORT + ", and check that all use the same MTU";
+
+    /** A Raft port also counts as unreachable if only large packets are lost. */
+    private static final String RAFT_PORT_REMEDY = "correct the MTU if a warning names it, and otherwise " + OPEN_PORT;
 
     private ClusterHealth() {}
 
@@ -47,16 +53,13 @@ public final class ClusterHealth {
                         status.node(),
                         status.node() + " is grey: " + status.grey(),
                         "check the disk, the load and the network of its host")));
-        statuses.forEach(
-                status -> status.unreachablePorts().stream()
-                        .filter(port -> hasAnswered(statuses, port.node()))
-                        .forEach(
-                                port -> problems.add(
-                                        Finding.problem(
-                                                status.node(),
-                                                status.node() + " cannot reach " + port.node() + " at " + port.address()
-                                                        + (port.raft() ? " (Raft)" : " (clients)"),
-                                                "open this port in the firewalls of both hosts and of the network between them, and check that all use the same MTU"))));
+        statuses.forEach(status -> status.unreachablePorts().stream()
+                .filter(port -> hasAnswered(statuses, port.node()))
+                .forEach(port -> problems.add(Finding.problem(
+                        status.node(),
+                        status.node() + " cannot reach " + port.node() + " at " + port.address()
+                                + (port.raft() ? " (Raft)" : " (clients)"),
+                        port.raft() ? RAFT_PORT_REMEDY : CLIENT_PORT_REMEDY))));
         if (statuses.stream().allMatch(status -> status.leader().isEmpty())) {
             problems.add(Finding.problem(
                     CLUSTER,

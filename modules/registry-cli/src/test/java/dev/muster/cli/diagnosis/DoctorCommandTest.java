@@ -46,7 +46,8 @@ final class DoctorCommandTest {
         shell.muster.cluster.status.add(FakeCluster.telling("b", 4, "", ports, List.of()));
 
         assertThat(shell.run("doctor").data())
-                .contains("problem: b cannot reach a at 127.0.0.1:2 (Raft); open this port in the firewalls");
+                .contains("problem: b cannot reach a at 127.0.0.1:2 (Raft); correct the MTU if a warning names it,"
+                        + " and otherwise open this port in the firewalls");
     }
 
     @Test
