@@ -4,7 +4,10 @@ package dev.muster.tests.namespaces;
 import static dev.muster.tests.namespaces.Case.Claim.BOUNDED_WRITES;
 import static dev.muster.tests.namespaces.Case.Claim.CLEAN_STATUS;
 import static dev.muster.tests.namespaces.Case.Claim.FAILOVER;
+import static dev.muster.tests.namespaces.Case.Claim.NAMES_MTU;
 import static dev.muster.tests.namespaces.Case.Claim.NO_ELECTION;
+import static dev.muster.tests.namespaces.Case.Claim.NO_SERIES;
+import static dev.muster.tests.namespaces.Case.Claim.OVERLOAD;
 
 import java.util.List;
 import java.util.Set;
@@ -19,9 +22,10 @@ record Case(String name, Consumer<Faults> fault, Set<Claim> claims) {
     private static final List<Case> ALL = List.of(
             of("delay", Faults::delay, NO_ELECTION),
             of("pauses", Faults::pauseLeaderRepeatedly, NO_ELECTION),
-            of("thin-link", Faults::fillThinLink, NO_ELECTION),
             of("loss", Faults::loseFivePercent, NO_ELECTION),
             of("one-link", faults -> faults.cutLink(""), NO_ELECTION),
+            // The case after a thin link gives the election timeouts the time to return.
+            of("thin-link", Faults::fillThinLink, NO_ELECTION),
             of("nat-restart", Faults::killConnectionsOfClients),
             of("leader-gone", faults -> faults.lose(faults.leader), FAILOVER),
             of("mtu", Faults::dropLargePackets, BOUNDED_WRITES),
@@ -29,6 +33,7 @@ record Case(String name, Consumer<Faults> fault, Set<Claim> claims) {
             of("leader-frozen", Faults::freezeLeader, FAILOVER),
             of("lb-follower-cut-off", faults -> faults.cutOff(faults.follower), BOUNDED_WRITES),
             of("lb-leader-gone", faults -> faults.lose(faults.leader), BOUNDED_WRITES, FAILOVER),
+            of("thin-leader", faults -> faults.fillQueues(faults.leader), NO_SERIES),
             of("forwarding", faults -> faults.cutLink("tcp dport " + Lab.CLIENT_PORT)),
             of("follower-gone", faults -> faults.lose(faults.follower)),
             of("client-port", Faults::blockClientPort, BOUNDED_WRITES),
@@ -39,17 +44,29 @@ record Case(String name, Consumer<Faults> fault, Set<Claim> claims) {
             of("leader-cut-off", faults -> faults.cutOff(faults.leader), FAILOVER),
             of("one-way", Faults::deafenLeader, FAILOVER),
             of("flapping", Faults::flap),
-            of("leader-killed", Faults::killLeader, FAILOVER));
+            of("leader-killed", Faults::killLeader, FAILOVER),
+            of("mtu-all", Faults::dropLargePacketsOfAllNodes, NAMES_MTU, OVERLOAD),
+            of(
+                    "thin-all",
+                    faults -> faults.fillQueues(faults.leader, faults.follower, faults.otherFollower),
+                    NO_SERIES,
+                    OVERLOAD));
 
     enum Claim {
         /** The term stays. */
         NO_ELECTION,
+        /** The term rises by one at most. */
+        NO_SERIES,
+        /** No node can carry the traffic, so holders may lose their locks. */
+        OVERLOAD,
         /** Another node becomes the leader. */
         FAILOVER,
         /** No write of any client waits longer than 6 s. */
         BOUNDED_WRITES,
         /** After 15 s, {@code muster status} finds no problem, although the fault lasts. */
-        CLEAN_STATUS
+        CLEAN_STATUS,
+        /** After 20 s, {@code muster status} names the MTU as the cause. */
+        NAMES_MTU
     }
 
     private static Case of(String name, Consumer<Faults> fault, Claim... claims) {

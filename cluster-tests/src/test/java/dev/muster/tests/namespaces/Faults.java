@@ -22,8 +22,8 @@ final class Faults {
     final Host otherFollower;
     private final Lab lab;
     private final Fleet fleet;
-    private Runnable reviveLeader = () -> {};
-    private boolean signalled;
+    private Runnable repairHosts = () -> {};
+    private boolean hasHitLeader;
     private long start;
 
     Faults(Lab lab, Fleet fleet, Host leader) {
@@ -42,12 +42,12 @@ final class Faults {
     }
 
     boolean hadEffect() {
-        return signalled || lab.router.affectedPackets() > 0;
+        return hasHitLeader || lab.router.affectedPackets() > 0;
     }
 
     void end() {
         lab.router.repair();
-        reviveLeader.run();
+        repairHosts.run();
     }
 
     void lose(Host host) {
@@ -77,6 +77,11 @@ final class Faults {
 
     void dropLargePackets() {
         drop(from(leader) + "ip daddr " + Router.NODES + " meta length > 1450");
+        fleet.writeLarge(1);
+    }
+
+    void dropLargePacketsOfAllNodes() {
+        drop("ip saddr " + Router.NODES + " ip daddr " + Router.NODES + " meta length > 1450");
         fleet.writeLarge(1);
     }
 
@@ -110,6 +115,19 @@ final class Faults {
         fleet.writeLarge(100);
         hold(Duration.ofSeconds(6));
         fleet.writeLarge(100);
+    }
+
+    /** All packets of these nodes, also those for clients, wait half a second in a queue that overflows. */
+    void fillQueues(Host... nodes) {
+        begin();
+        List<Host> thin = List.of(nodes);
+        repairHosts = () -> thin.forEach(node -> node.run("tc qdisc del dev eth0 root"));
+        thin.forEach(node -> node.run("tc qdisc add dev eth0 root tbf rate 256kbit burst 4k latency 400ms"));
+        for (int i = 0; i < 3; i++) {
+            fleet.writeLarge(15);
+            hold(Duration.ofSeconds(5));
+        }
+        hasHitLeader = !leader.run("tc -s qdisc show dev eth0").contains("dropped 0,");
     }
 
     /** Loses one follower, and the connection that carries entries to the other. Large writes reveal it. */
@@ -149,12 +167,12 @@ final class Faults {
     }
 
     void killLeader() {
-        reviveLeader = () -> lab.startNode(leader);
+        repairHosts = () -> lab.startNode(leader);
         signal("kill -KILL $pid");
     }
 
     void freezeLeader() {
-        reviveLeader = () -> signal("kill -CONT $pid");
+        repairHosts = () -> signal("kill -CONT $pid");
         signal("kill -STOP $pid");
     }
 
@@ -165,7 +183,7 @@ final class Faults {
     private void signal(String script) {
         begin();
         leader.run("pid=" + lab.server(leader).pid() + "; " + script);
-        signalled = true;
+        hasHitLeader = true;
     }
 
     private void drop(String... matches) {

@@ -75,13 +75,14 @@ final class NetworkFaultsTest {
         Outcome outcome = round.run();
 
         lastElection = Math.max(lastElection, outcome.successor());
-        List<String> misses = misses(scenario, outcome);
+        String status = Files.readString(round.statusFile());
+        List<String> misses = misses(scenario, outcome, status);
         boolean passed = misses.isEmpty() && outcome.lostWrites().isEmpty();
         String line = (passed ? "PASS " : "FAIL ") + name + " " + outcome.figures() + "\n";
         System.out.print(line);
         Files.writeString(
                 lab.folder.resolve("figures.txt"), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        String context = line + Files.readString(round.statusFile()) + "see " + lab.folder;
+        String context = line + status + "see " + lab.folder;
         Verdict.require(() ->
                 assertThat(outcome.lostWrites()).as("lost writes: %s", context).isEmpty());
         assertThat(misses)
@@ -89,25 +90,32 @@ final class NetworkFaultsTest {
                 .isEmpty();
     }
 
-    private static List<String> misses(Case scenario, Outcome outcome) {
+    private static List<String> misses(Case scenario, Outcome outcome, String status) {
         return Stream.of(
                         lossesAtDefaultTtl("leases", outcome.lostLeases()),
-                        lossesAtDefaultTtl("locks", outcome.observed().lostLocks()),
-                        scenario.claims().stream().flatMap(claim -> misses(claim, outcome)))
+                        lossesAtDefaultTtl(
+                                "locks",
+                                scenario.claims().contains(Case.Claim.OVERLOAD)
+                                        ? List.of()
+                                        : outcome.observed().lostLocks()),
+                        scenario.claims().stream().flatMap(claim -> misses(claim, outcome, status)))
                 .flatMap(misses -> misses)
                 .toList();
     }
 
-    private static Stream<String> misses(Case.Claim claim, Outcome outcome) {
+    private static Stream<String> misses(Case.Claim claim, Outcome outcome, String status) {
         List<String> slow = outcome.longestWrites().stream()
                 .filter(wait -> wait.millis() > MAX_WRITE_MILLIS)
                 .map(wait -> wait.client().name())
                 .toList();
         return switch (claim) {
             case NO_ELECTION -> unless(outcome.elections() == 0, outcome.elections() + " elections (expected: none)");
+            case NO_SERIES -> unless(outcome.elections() <= 1, outcome.elections() + " elections (expected: 0 or 1)");
+            case OVERLOAD -> Stream.empty();
             case FAILOVER -> unless(outcome.successor() != 0, "the leader has stayed (expected: a new one)");
             case CLEAN_STATUS ->
                 unless(outcome.status() == 0, "status ended with " + outcome.status() + " (expected: 0)");
+            case NAMES_MTU -> unless(status.contains("the MTU is probably wrong"), "status does not name the MTU");
             case BOUNDED_WRITES -> unless(slow.isEmpty(), "writes took more than " + MAX_WRITE_MILLIS + " ms: " + slow);
         };
     }

@@ -26,6 +26,7 @@ final class Round {
     private static final long CALM_WRITE_MILLIS = 100;
     private static final long MAX_WARM_UP_MILLIS = 8_000;
     private static final long CLEAN_STATUS_MILLIS = 15_000;
+    private static final long MTU_STATUS_MILLIS = 20_000;
 
     /** What {@code muster status} needs beside a silent node. */
     private static final long STATUS_MILLIS = 3_000;
@@ -106,12 +107,10 @@ final class Round {
 
     /** Holds the fault until a lease without renewals has ended. Returns the exit code of {@code muster status}. */
     private int hold(Faults faults) {
-        long statusDelay = scenario.claims().contains(Case.Claim.CLEAN_STATUS)
-                ? CLEAN_STATUS_MILLIS
-                : Math.max(STATUS_MILLIS, HOLD_MILLIS - STATUS_MILLIS);
+
         CompletableFuture<String> status = CompletableFuture.supplyAsync(
                 () -> lab.operator.ask("status " + statusFile().getFileName()),
-                CompletableFuture.delayedExecutor(statusDelay, TimeUnit.MILLISECONDS));
+                CompletableFuture.delayedExecutor(statusDelay(), TimeUnit.MILLISECONDS));
         scenario.fault().accept(faults);
         Faults.holdUntil(faults.start() + HOLD_MILLIS);
         // A new leader gives each lease its whole ttl again.
@@ -120,6 +119,15 @@ final class Round {
                 : observed().firstWriteDuring(faults).orElse(faults.start());
         Faults.holdUntil(serving + HOLD_MILLIS + EXPIRY_MILLIS);
         return Integer.parseInt(status.join());
+    }
+
+    private long statusDelay() {
+        if (scenario.claims().contains(Case.Claim.NAMES_MTU)) {
+            return MTU_STATUS_MILLIS;
+        }
+        return scenario.claims().contains(Case.Claim.CLEAN_STATUS)
+                ? CLEAN_STATUS_MILLIS
+                : Math.max(STATUS_MILLIS, HOLD_MILLIS - STATUS_MILLIS);
     }
 
     private void awaitClients(long since) {

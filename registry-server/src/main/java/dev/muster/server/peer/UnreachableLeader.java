@@ -85,7 +85,8 @@ public final class UnreachableLeader implements ReplicaListener {
         }
     }
 
-    private boolean tick(boolean isOverloaded) {
+    private boolean tick(boolean threadsLag) {
+        boolean isOverloaded = threadsLag || replica.isCongested();
         long now = platform.nanos();
         Leadership leadership = replica.leadership();
         complaints
@@ -148,6 +149,6 @@ public final class UnreachableLeader implements ReplicaListener {
     private String describe(Leadership leadership, boolean isOverloaded) {
         return String.join(" and ", complaints.keySet()) + " cannot reach the leader " + replica.node() + " at "
                 + leadership.leaderAddress() + " (clients), although its Raft port answers; likely cause: "
-                + (isOverloaded ? "the leader is overloaded" : "a firewall blocks this port");
+                + (isOverloaded ? "the leader is overloaded, or its links are" : "a firewall blocks this port");
     }
 }

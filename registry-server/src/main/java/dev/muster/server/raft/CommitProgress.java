@@ -85,7 +85,7 @@ final class CommitProgress {
         stall = new CommitStall(waited, stalled, Optional.of(problem));
         boolean hasSuccessor = stalled.stream().anyMatch(peer -> votersOf(peer) >= majority);
         if (hasSuccessor && backoff.tryYield(now)) {
-            abstainsUntil = now + ABSTENTION_TIMEOUTS * timeouts.max().toNanos();
+            abstain();
             reports.accept("LEADER_YIELDS: " + problem);
             return true;
         }
@@ -107,6 +107,11 @@ final class CommitProgress {
 
     private Optional<EntryFlow> flow(Peer follower) {
         return Optional.ofNullable(flows.get(GroupAdmin.raftPeer(follower).getId()));
+    }
+
+    /** Leaves the next election to the others. */
+    void abstain() {
+        abstainsUntil = nanos.getAsLong() + ABSTENTION_TIMEOUTS * timeouts.max().toNanos();
     }
 
     /** Whether this node leaves the next election to the others. */

@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
  * elect another one, which fails in the same way, and no write succeeds. Two observations show this: one election follows
  * the other, or this process itself is stopped again and again. The timeouts then become four times as long, repeatedly, up
  * to {@link #LONGEST}. They are halved every 30 s while the leader is heard often enough for the shorter ones.
+ * {@link Congestion} lengthens them, too, but only while it lasts.
  *
  * <p>The limits are above what failing nodes, restarts and faulty networks cause. Thread-safe.
  */
@@ -35,6 +36,7 @@ final class ElectionTimeouts {
     private final Duration configuredMax;
     private final LongSupplier nanos;
     private final int maxFactor;
+    private final Congestion congestion;
     private final Frequency elections = new Frequency(10, Duration.ofSeconds(30));
     private final Frequency pauses = new Frequency(5, Duration.ofSeconds(10));
 
@@ -51,6 +53,7 @@ final class ElectionTimeouts {
         this.configuredMin = min;
         this.configuredMax = max;
         this.nanos = nanos;
+        this.congestion = new Congestion(min, nanos);
         this.maxFactor = (int) Math.max(1, Long.highestOneBit(LONGEST.toMillis() / max.toMillis()));
         this.calmSince = nanos.getAsLong();
     }
@@ -78,17 +81,33 @@ final class ElectionTimeouts {
 
     /** A follower starts an election after a silence of a random length between this time and {@link #max()}. */
     Duration min() {
-        return configuredMin.multipliedBy(factor);
+        return configuredMin.multipliedBy(currentFactor());
     }
 
     /** The time after which a follower starts an election at the latest, and after which a leader without a majority steps down. */
     Duration max() {
-        return configuredMax.multipliedBy(factor);
+        return configuredMax.multipliedBy(currentFactor());
     }
 
     /** Whether the timeouts are longer than configured. */
     boolean areLonger() {
-        return factor > 1;
+        return currentFactor() > 1;
+    }
+
+    private int currentFactor() {
+        return Math.max(factor, Math.min(maxFactor, congestion.factor()));
+    }
+
+    Congestion congestion() {
+        return congestion;
+    }
+
+    /**
+     * Whether a follower must not ask for pre-votes after this silence of its leader. The timer of Ratis may have started
+     * before the congestion, with the configured timeout.
+     */
+    boolean awaitsSlowLeader(long silenceNanos) {
+        return congestion.isPresent() && silenceNanos > 0 && silenceNanos < max().toNanos();
     }
 
     /**

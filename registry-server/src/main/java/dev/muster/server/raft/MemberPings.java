@@ -36,6 +36,9 @@ final class MemberPings implements AutoCloseable {
 
     private static final Duration COMPLAINT_TIMEOUT = Duration.ofSeconds(1);
 
+    /** A timeout discards connections, and new TLS handshakes would add to the congestion. */
+    private static final Duration CONGESTION_TIMEOUT = Duration.ofSeconds(8);
+
     private long runs;
     private long connectsUntil;
     private final RaftPortPinger ports;
@@ -116,10 +119,17 @@ final class MemberPings implements AutoCloseable {
         }
     }
 
+    void tellOfCongestion() {
+        tellAll(PingTopic.CONGESTION, new byte[0], CONGESTION_TIMEOUT);
+    }
+
     void tellAll(PortComplaint complaint) {
+        tellAll(PingTopic.PORT_COMPLAINT, complaint.toByteArray(), COMPLAINT_TIMEOUT);
+    }
+
+    private void tellAll(PingTopic topic, byte[] content, Duration timeout) {
         for (Peer member : others.get()) {
-            var unused = ports.ask(
-                    member.raftAddress(), PingTopic.PORT_COMPLAINT, complaint.toByteArray(), COMPLAINT_TIMEOUT);
+            var unused = ports.ask(member.raftAddress(), topic, content, timeout);
         }
     }
 

@@ -80,6 +80,7 @@ final class PeerAppender extends LogAppenderBase {
     private final PeerLink heartbeatLink;
     private final HeartbeatTimes heartbeats;
     private final EntryFlow flow;
+    private final Congestion congestion;
     private final MessageThrottle warnings = new MessageThrottle(System::nanoTime);
     private final Thread heartbeatThread;
     /** Confined to the sender thread. */
@@ -102,6 +103,7 @@ final class PeerAppender extends LogAppenderBase {
             QuorumContact quorumContact,
             PeerLinkFactory links,
             DamagedCopies damagedCopies,
+            Congestion congestion,
             EntryFlow flow) {
         super(server, leaderState, follower);
         this.quorumContact = quorumContact;
@@ -114,6 +116,7 @@ final class PeerAppender extends LogAppenderBase {
                 RaftServerConfigKeys.Rpc.timeoutMin(server.getRaftServer().getProperties())
                         .toLong(TimeUnit.MILLISECONDS)));
         this.flow = flow;
+        this.congestion = congestion;
         this.heartbeatThread = BackgroundTasks.daemonThreads("muster-heartbeat-" + follower.getId())
                 .newThread(this::sendHeartbeats);
     }
@@ -346,6 +349,7 @@ final class PeerAppender extends LogAppenderBase {
 
     private void sendHeartbeats() {
         boolean unreachable = false;
+        long lastRoundTrip = 0;
         while (isRunning()) {
             long wait = getHeartbeatWaitTimeMs();
             if (wait > 0 && !heartbeatRequested) {
@@ -359,7 +363,11 @@ final class PeerAppender extends LogAppenderBase {
                 if (unreachable) {
                     heartbeatLink.replace();
                 }
+                long start = System.nanoTime();
                 append(heartbeatLink, getFollower().getNextIndex(), List.of());
+                long roundTrip = System.nanoTime() - start;
+                congestion.onHeartbeat(roundTrip, lastRoundTrip, quorumContact::unconfirmedNanos);
+                lastRoundTrip = roundTrip;
                 if (unreachable && !installing) {
                     // Entries that were sent before the failure may never arrive on the old connection.
                     entryLink.hangUp();

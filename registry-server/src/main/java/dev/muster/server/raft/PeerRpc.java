@@ -46,6 +46,7 @@ final class PeerRpc implements RaftServerRpc {
     private final DamagedCopies damagedCopies;
     private final CommitProgress commits;
     private final ElectionTurns turns;
+    private final ElectionTimeouts timeouts;
     private final PeerServer server;
     private final Map<RaftPeerId, RaftPeer> peers = new ConcurrentHashMap<>();
 
@@ -57,6 +58,7 @@ final class PeerRpc implements RaftServerRpc {
         this.damagedCopies = parts.damagedCopies();
         this.commits = parts.commits();
         this.turns = parts.turns();
+        this.timeouts = parts.timeouts();
         this.server = new PeerServer(
                 parts.listen(),
                 links.connector().security(),
@@ -109,6 +111,9 @@ final class PeerRpc implements RaftServerRpc {
         if (!GroupAdmin.isLogComparison(request)) {
             if (damagedCopies.abstains() || commits.abstains()) {
                 throw new IOException("this node has yielded, and leaves the election to the others");
+            }
+            if (request.getPreVote() && timeouts.awaitsSlowLeader(failoverTimings.silenceNanos())) {
+                throw new IOException("this node still waits for its leader, whose messages arrive slowly");
             }
             turns.beforeSending(request);
             failoverTimings.onVoteRequested();

@@ -27,6 +27,7 @@ public final class PeerRpcType implements RpcType {
     /** What the transport and the appenders of a node use. */
     record Components(
             ElectionTurns turns,
+            ElectionTimeouts timeouts,
             InetSocketAddress listen,
             QuorumContact contact,
             PeerLinkFactory links,
@@ -75,6 +76,7 @@ public final class PeerRpcType implements RpcType {
                     components.contact,
                     components.links,
                     components.damagedCopies,
+                    components.timeouts.congestion(),
                     components.commits.newFlow(follower.getId()));
             components.contact.setAppender(follower.getId(), appender);
             return appender;

@@ -25,8 +25,12 @@ record PeerViews(
         implements SilentLeader.Peers {
 
     /** Answers the pings of the others from now on, and passes their complaints to the listener. */
-    void serve(SilentLeader silence, ReplicaListener listener) {
+    void serve(SilentLeader silence, Congestion congestion, ReplicaListener listener) {
         port.answerPings(PingTopic.VIEW, content -> own(silence).toByteArray());
+        port.answerPings(PingTopic.CONGESTION, content -> {
+            congestion.onNotice();
+            return new byte[0];
+        });
         port.answerPings(PingTopic.PORT_COMPLAINT, content -> {
             listener.onPortComplaint(PortComplaint.parseFrom(content));
             return new byte[0];

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -83,12 +84,14 @@ final class QuorumContact {
         private volatile @Nullable LogAppender appender;
         private volatile long confirmedTicket;
         private volatile long confirmedNanos = Long.MIN_VALUE;
+        private volatile long answeredNanos = Long.MIN_VALUE;
 
         private synchronized boolean confirmedSince(long nanos) {
             return confirmedNanos != Long.MIN_VALUE && confirmedNanos - nanos >= 0;
         }
 
-        private synchronized void confirm(Ticket ticket) {
+        private synchronized void confirm(Ticket ticket, long now) {
+            answeredNanos = now;
             confirmedTicket = Math.max(confirmedTicket, ticket.number);
             if (confirmedNanos == Long.MIN_VALUE || ticket.nanos - confirmedNanos > 0) {
                 confirmedNanos = ticket.nanos;
@@ -165,7 +168,7 @@ final class QuorumContact {
     /** Called for each reply. Confirms the ticket of the request if the follower still followed this node. */
     void onReply(RaftPeerId follower, Ticket ticket, long requestTerm, AppendEntriesReplyProto reply) {
         if (confirms(reply, requestTerm)) {
-            follower(follower).confirm(ticket);
+            follower(follower).confirm(ticket, nanoClock.getAsLong());
             confirming.onAnswer(follower, ticket.number, ticket.number);
             releaseWaiters();
         }
@@ -258,13 +261,27 @@ final class QuorumContact {
     }
 
     /** The time in nanoseconds for which no majority has confirmed the leadership; 0 if this node is not the leader. */
-    synchronized long unconfirmedNanos() {
+    long unconfirmedNanos() {
+        return ageAtMajority(follower -> follower.confirmedNanos);
+    }
+
+    /**
+     * Like {@link #unconfirmedNanos}, but counts from the arrival of the replies, and not from their requests. That time
+     * reaches two round trips although every heartbeat is answered. This one proves nothing about the leadership.
+     */
+    long silenceNanos() {
+        return ageAtMajority(follower -> follower.answeredNanos);
+    }
+
+    private synchronized long ageAtMajority(ToLongFunction<Follower> time) {
         if (term < 0) {
             return 0;
         }
         RaftConfiguration conf = configuration.get();
-        long nanos = unconfirmedNanosOf(conf.getCurrentPeers());
-        return conf.getPreviousPeers().isEmpty() ? nanos : Math.max(nanos, unconfirmedNanosOf(conf.getPreviousPeers()));
+        long nanos = ageAtMajorityOf(conf.getCurrentPeers(), time);
+        return conf.getPreviousPeers().isEmpty()
+                ? nanos
+                : Math.max(nanos, ageAtMajorityOf(conf.getPreviousPeers(), time));
     }
 
     /** Requests a confirmation from all members. {@link #confirmedSince} returns the result. */
@@ -287,19 +304,19 @@ final class QuorumContact {
                 .collect(Collectors.toSet());
     }
 
-    private long unconfirmedNanosOf(Collection<RaftPeer> peers) {
+    private long ageAtMajorityOf(Collection<RaftPeer> peers, ToLongFunction<Follower> time) {
         long now = nanoClock.getAsLong();
         long[] nanos = peers.stream()
-                .mapToLong(peer -> peer.getId().equals(self) ? 0 : unconfirmedNanosOf(follower(peer.getId()), now))
+                .mapToLong(peer ->
+                        peer.getId().equals(self) ? 0 : ageInTerm(time.applyAsLong(follower(peer.getId())), now))
                 .sorted()
                 .toArray();
         return nanos.length == 0 ? 0 : nanos[nanos.length / 2];
     }
 
-    private long unconfirmedNanosOf(Follower follower, long now) {
+    private long ageInTerm(long time, long now) {
         long sinceTermStart = now - termStartNanos;
-        long confirmed = follower.confirmedNanos;
-        return confirmed == Long.MIN_VALUE ? sinceTermStart : Math.min(sinceTermStart, now - confirmed);
+        return time == Long.MIN_VALUE ? sinceTermStart : Math.min(sinceTermStart, now - time);
     }
 
     private List<RaftPeerId> others(RaftConfiguration conf) {

@@ -123,6 +123,7 @@ public final class RaftReplica implements Replica {
     private final MemberReplies members;
     private final MemberPings pings;
     private final CommitProgress commits;
+    private final CongestedLeader congestedLeader;
     private final FailoverTimings failoverTimings = new FailoverTimings(System::nanoTime);
     private final EntryVerifier verifier = new EntryVerifier();
     private final FaultReports faultReports = new FaultReports();
@@ -196,6 +197,12 @@ public final class RaftReplica implements Replica {
                 System::nanoTime);
         LogSyncTimes.addListener(memberId(), metrics::onSynced);
         this.commits = new CommitProgress(config.self().node(), electionTimeouts, System::nanoTime, faultReports);
+        this.congestedLeader = new CongestedLeader(
+                config.self().node(),
+                options.electionTimeoutMax(),
+                electionTimeouts.congestion(),
+                System::nanoTime,
+                faultReports);
         this.server = buildServer(damagedCopies);
         this.division = server.getDivision(groupId);
         this.admin = new GroupAdmin(
@@ -211,7 +218,7 @@ public final class RaftReplica implements Replica {
                 failoverTimings,
                 views,
                 System::nanoTime);
-        views.serve(silence, listeners);
+        views.serve(silence, electionTimeouts.congestion(), listeners);
         this.leaderProbe = new LeaderLivenessProbe(
                 config.self().node(),
                 options.security(),
@@ -270,6 +277,7 @@ public final class RaftReplica implements Replica {
                 .setProperties(RatisProperties.create(folder, options))
                 .setParameters(PeerRpcType.parameters(new PeerRpcType.Components(
                         new ElectionTurns(options.electionTimeoutMin(), System::nanoTime),
+                        electionTimeouts,
                         PeerLinkFactory.parseAddress(config.listenAddress()),
                         quorumContact,
                         PeerLinkFactory.create(electionTimeouts, addresses, connector),
@@ -554,6 +562,9 @@ public final class RaftReplica implements Replica {
     /** Returns whether the next check has to follow soon. */
     private boolean check() throws IOException {
         leadership.detectLostLeader();
+        if (electionTimeouts.congestion().check(division.getInfo().getLeaderId() != null)) {
+            pings.tellOfCongestion();
+        }
         boolean isLeaderInDoubt = watchdog.checkLeader();
         checkCommits();
         raiseMark();
@@ -565,6 +576,10 @@ public final class RaftReplica implements Replica {
     private void checkCommits() {
         if (!division.getInfo().isLeader()) {
             commits.onFollowing();
+            congestedLeader.onFollowing();
+        } else if (congestedLeader.check(quorumContact::unconfirmedNanos, members::followers)) {
+            commits.abstain();
+            admin.stepDown();
         } else if (commits.check(log().getLastCommittedIndex(), log().getFlushIndex(), members::followers)) {
             admin.stepDown();
         }
@@ -623,6 +638,11 @@ public final class RaftReplica implements Replica {
     @Override
     public void tellMembers(PortComplaint complaint) {
         pings.tellAll(complaint);
+    }
+
+    @Override
+    public boolean isCongested() {
+        return electionTimeouts.congestion().isPresent();
     }
 
     /** What keeps this node from committing or replicating as the leader. */

@@ -53,7 +53,7 @@ final class ReplicaWatchdog {
         DivisionInfo info = division.getInfo();
         // The role can change at any time, and the silence of a candidate must not count against the new leader.
         boolean leads = info.isLeader();
-        long silence = leads ? quorumContact.unconfirmedNanos() : leaderSilenceNanos(info);
+        long silence = leads ? quorumContact.silenceNanos() : leaderSilenceNanos(info);
         timeouts.check(info.getCurrentTerm(), silence, tasks.idleNanos());
         if (timeouts.areLonger() && !ratisFollowsTimeouts) {
             ratisFollowsTimeouts = true;
@@ -70,12 +70,12 @@ final class ReplicaWatchdog {
     }
 
     /**
-     * Steps down if no majority has confirmed the leadership for the election timeout. Ratis checks this only while its
+     * Steps down if no majority has answered this leader for the election timeout. Ratis checks this only while its
      * event queue is idle: under steady writes, an isolated leader would keep its leadership for many seconds.
      */
-    private void checkQuorum(long unconfirmedNanos) {
+    private void checkQuorum(long silenceNanos) {
         quorumContact.retryRound();
-        if (unconfirmedNanos > timeouts.max().toNanos()) {
+        if (silenceNanos > timeouts.max().toNanos()) {
             LOG.warn(
                     "no majority has answered for {} ms; this node steps down as leader",
                     timeouts.max().toMillis());

@@ -123,6 +123,7 @@ final class SilentLeader {
         private int steps;
         private long begun;
         private long partialBytes;
+        private boolean hasReceivedBytes;
 
         private Watch(Leadership leader, Handshakes handshakes, long roundTrip) {
             this.leader = leader;
@@ -155,8 +156,16 @@ final class SilentLeader {
 
         /** Takes one step. */
         Optional<Verdict> check() {
-            // On a thin link, heartbeats and handshakes wait behind the packets of a long request.
-            if (steps > 0 && (!isSilent() || peers.partialBytes() > partialBytes)) {
+            if (steps > 0 && !isSilent()) {
+                hasReceivedBytes = false;
+                close();
+            } else if (steps > 0 && peers.partialBytes() > partialBytes) {
+                // On a thin link, heartbeats and handshakes wait behind the packets of a long request.
+                // The first bytes alone may come from a leader whose pause has just ended.
+                if (hasReceivedBytes) {
+                    timeouts.congestion().onSlowRequest(contact.silenceNanos());
+                }
+                hasReceivedBytes = true;
                 close();
             }
             if (steps == 0) {
@@ -210,7 +219,9 @@ final class SilentLeader {
             if (contact.silenceNanos() >= timeouts.max().toNanos()) {
                 return Optional.of(Reason.TIMEOUT);
             }
-            return handshakes.allHaveFailed() && nanos.getAsLong() - trustsHandshakesFrom >= 0
+            return handshakes.allHaveFailed()
+                            && !timeouts.congestion().isPresent()
+                            && nanos.getAsLong() - trustsHandshakesFrom >= 0
                     ? Optional.of(Reason.HOST_LOST)
                     : Optional.empty();
         }

@@ -88,6 +88,11 @@ public interface Replica extends AutoCloseable {
      */
     CompletableFuture<Void> confirmLeadership();
 
+    /** Whether messages between the leader and its followers arrive slowly, as on a thin link with full queues. */
+    default boolean isCongested() {
+        return false;
+    }
+
     /**
      * Completes when {@link #state()} is at or above the revision. There is no timeout: the caller completes or cancels
      * the future to end the wait, and the replica then releases it.

@@ -53,6 +53,8 @@ final class PeerRpcTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private final FailoverTimings timings = new FailoverTimings(nanos::get);
+    private final ElectionTimeouts timeouts =
+            new ElectionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(2), nanos::get);
     private DataFolder data;
     private PeerRpc rpc;
 
@@ -64,6 +66,7 @@ final class PeerRpcTest {
                 new PeerRpcType(),
                 new PeerRpcType.Components(
                         new ElectionTurns(Duration.ZERO, nanos::get),
+                        timeouts,
                         ANY_PORT,
                         new QuorumContact(
                                 RaftPeerId.valueOf("n1"),
@@ -81,11 +84,7 @@ final class PeerRpcTest {
                         new LogDivergence(data, (cause, message, why) -> {}),
                         new EntryVerifier(),
                         DamagedCopiesTest.withoutNode(),
-                        new CommitProgress(
-                                "n1",
-                                new ElectionTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(2), nanos::get),
-                                nanos::get,
-                                report -> {})));
+                        new CommitProgress("n1", timeouts, nanos::get, report -> {})));
     }
 
     @AfterEach
@@ -103,6 +102,18 @@ final class PeerRpcTest {
         assertThatThrownBy(() -> rpc.requestVote(VOTE)).hasMessageContaining("not a member");
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(50));
         assertThat(timings.electionMillis()).isEqualTo(50);
+    }
+
+    @Test
+    void congestionDelaysAPreVoteButNoVote() {
+        timings.onLeaderContact();
+        nanos.addAndGet(timeouts.max().toNanos());
+        timeouts.congestion().onNotice();
+
+        assertThatThrownBy(() -> rpc.requestVote(VOTE)).hasMessageContaining("still waits");
+        assertThatThrownBy(
+                        () -> rpc.requestVote(VOTE.toBuilder().setPreVote(false).build()))
+                .hasMessageContaining("not a member");
     }
 
     @Test

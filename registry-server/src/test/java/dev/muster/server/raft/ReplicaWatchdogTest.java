@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -20,6 +21,11 @@ final class ReplicaWatchdogTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger stepDowns = new AtomicInteger();
+    private final QuorumContact quorumContact = new QuorumContact(
+            RaftPeerId.valueOf("n1"),
+            () -> new Configuration(List.of("n1", "n2", "n3"), List.of()),
+            nanos::get,
+            new IllegalStateException("not the leader"));
 
     @Test
     void leaderStepsDownAfterAnElectionTimeoutWithoutAQuorum() {
@@ -29,6 +35,26 @@ final class ReplicaWatchdogTest {
         assertThat(stepDowns).hasValue(0);
 
         nanos.incrementAndGet();
+        watchdog.checkLeader();
+        assertThat(stepDowns).hasValue(1);
+    }
+
+    @Test
+    void leaderStaysWhileSlowAnswersArriveAndNoLonger() {
+        ReplicaWatchdog watchdog = watchdog(() -> true);
+        for (int i = 0; i < 3; i++) {
+            QuorumContact.Ticket ticket = quorumContact.ticket();
+            nanos.addAndGet(Duration.ofMillis(600).toNanos());
+            watchdog.checkLeader();
+            quorumContact.onReply(
+                    RaftPeerId.valueOf("n2"),
+                    ticket,
+                    1,
+                    AppendEntriesReplyProto.newBuilder().setTerm(1).build());
+        }
+        assertThat(stepDowns).hasValue(0);
+
+        nanos.addAndGet(TIMEOUT.toNanos() + 1);
         watchdog.checkLeader();
         assertThat(stepDowns).hasValue(1);
     }
@@ -50,11 +76,7 @@ final class ReplicaWatchdogTest {
                         "getLeaderId", arguments -> null,
                         "getCurrentTerm", arguments -> 1L),
                 DivisionInfo.class);
-        QuorumContact quorumContact = new QuorumContact(
-                RaftPeerId.valueOf("n1"),
-                () -> new Configuration(List.of("n1", "n2", "n3"), List.of()),
-                nanos::get,
-                new IllegalStateException("not the leader"));
+
         quorumContact.beginTerm(1);
         Fatal fatal = (cause, message, why) -> {};
         return new ReplicaWatchdog(

@@ -30,12 +30,9 @@ final class SilentLeaderTest {
     private long nanos;
     private final Network network = new Network();
     private final FailoverTimings contact = new FailoverTimings(() -> nanos);
-    private final SilentLeader silence = new SilentLeader(
-            HeartbeatTimes.of(TIMEOUT),
-            new ElectionTimeouts(TIMEOUT, TIMEOUT.multipliedBy(2), () -> nanos),
-            contact,
-            network,
-            () -> nanos);
+    private final ElectionTimeouts timeouts = new ElectionTimeouts(TIMEOUT, TIMEOUT.multipliedBy(2), () -> nanos);
+    private final SilentLeader silence =
+            new SilentLeader(HeartbeatTimes.of(TIMEOUT), timeouts, contact, network, () -> nanos);
     private SilentLeader.Watch watch = silence.watch(LEADER, network, Duration.ZERO);
 
     /** Returns an instance whose clock stands still. */
@@ -134,6 +131,15 @@ final class SilentLeaderTest {
         network.trickles = true;
 
         assertThat(verdictAfterEntry()).isEmpty();
+    }
+
+    @Test
+    void aLeaderBehindAFullQueueGetsLongerTimeoutsAndIsNoLostHost() {
+        network.trickles = true;
+        assertThat(verdictAfterEntry()).isEmpty();
+
+        network.trickles = false;
+        assertThat(verdictAfterEntry()).matches("TIMEOUT after 40\\d\\d ms");
     }
 
     @Test

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * request.
  */
 public final class PeerLink implements Closeable {
+    private static final int LONG_REQUEST_BYTES = 4096;
+
     private final InetSocketAddress address;
     private final PeerConnector connector;
     private final IntSupplier connectMillis;
@@ -56,6 +58,10 @@ public final class PeerLink implements Closeable {
         Frame reply;
         try {
             current.socket().setSoTimeout(replyMillis.getAsInt());
+            if (request.getSerializedSize() > LONG_REQUEST_BYTES) {
+                // Otherwise the kernel would send the rest after a close, which occupies a thin link for seconds.
+                current.socket().setSoLinger(true, 0);
+            }
             current.write(kind, request);
             reply = current.read();
             if (reply == null) {

@@ -11,6 +11,8 @@ public enum PingTopic {
     VIEW("view"),
     /** Tells a {@code PortComplaint}. */
     PORT_COMPLAINT("port"),
+    /** Tells that messages of the leader arrive slowly. */
+    CONGESTION("congestion"),
     /** Has padding that needs packets of the full size. */
     LARGE("large");
 
