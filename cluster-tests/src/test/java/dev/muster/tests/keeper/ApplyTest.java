@@ -196,6 +196,34 @@ final class ApplyTest {
     }
 
     @Test
+    void unitWithoutAProcessKeepsItsIdIfAnotherHostHasTheNewOne(TestCluster cluster) {
+        MusterClient client = cluster.client();
+        String manifest = """
+                register: {service: %s, id: ID, endpoints: {sql: {host: 127.0.0.1, port: 5432}}}
+                ready: {exec: [/bin/true], timeout: 5s}
+                """.formatted(app.name());
+        host.manifest("db", manifest.replace("ID", "own"));
+        other.manifest("db", manifest.replace("ID", "taken"));
+        other.keeper(cluster, "--host=other-" + app.name());
+        app.keep(cluster);
+        awaitServing(client, "own", "taken");
+
+        host.manifest("db", manifest.replace("ID", "taken"));
+        assertThat(Apply.begin(host).fails()).contains("has registered");
+        awaitServing(client, "own", "taken");
+
+        host.manifest("db", manifest.replace("ID", "free"));
+        Apply.begin(host).succeeds();
+        awaitServing(client, "free", "taken");
+    }
+
+    private void awaitServing(MusterClient client, String... ids) {
+        await().untilAsserted(() -> assertThat(client.lookup(app.name()).instances())
+                .extracting(ServiceInstance::id)
+                .containsExactlyInAnyOrder(ids));
+    }
+
+    @Test
     void proxyWeightAndRouteNeedNoNewProcess(TestCluster cluster) throws IOException {
         MusterClient client = cluster.client();
         app.define("v1");

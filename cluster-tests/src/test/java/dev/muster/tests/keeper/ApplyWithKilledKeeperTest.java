@@ -83,10 +83,14 @@ final class ApplyWithKilledKeeperTest {
         app.apply("bad", overlap, "start: 3s").awaitStep(step);
         killAndAwait(cluster, "v0", IncidentType.DEPLOYMENT_FAILED);
 
-        long pid = app.unit().pid();
+        keeper.kill();
+        keeper = app.keep(cluster, LEASE);
+        long pid = app.unit().awaitReady();
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
         app.unit().awaitSuccessorOf(pid);
-        assertThat(app.versions().running()).as("after a crash").containsExactly("v0");
+        assertThat(app.versions().running())
+                .as("after a further keeper and a crash")
+                .containsExactly("v0");
     }
 
     private void deployAndKill(TestCluster cluster, String step, String further) throws IOException {

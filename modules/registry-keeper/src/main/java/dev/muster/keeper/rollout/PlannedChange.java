@@ -39,7 +39,7 @@ public record PlannedChange(String unit, Verb verb, Optional<Target> target, Str
     }
 
     /** The registry may refuse another id, and only a replacement can return from that. */
-    private static Optional<String> id(Manifest manifest) {
+    static Optional<String> id(Manifest manifest) {
         return manifest.listing().map(Manifest.Listing::id);
     }
 

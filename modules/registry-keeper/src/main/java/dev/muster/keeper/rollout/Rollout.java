@@ -180,8 +180,8 @@ public final class Rollout {
                     .isEmpty();
             return mayStop(unit.get(), overlaps, now) && deploy(unit.get(), target.manifest(), false);
         }
-        beforeRename =
-                Optional.of(unit.get().manifest()).filter(former -> !id(former).equals(id(target.manifest())));
+        beforeRename = Optional.of(unit.get().manifest())
+                .filter(former -> !PlannedChange.id(former).equals(PlannedChange.id(target.manifest())));
         load(unit.get(), target.manifest());
         if (change.verb() == PlannedChange.Verb.UPDATE) {
             say("has the new manifest, and " + change.way());
@@ -189,13 +189,11 @@ public final class Rollout {
         return beforeRename.isEmpty();
     }
 
-    /** Another host may hold the new id. The unit then returns to its former one, which is still registered. */
+    /** A unit without a process has no replacement that could fail if another host holds its new id. */
     private boolean isRenamed(Unit unit, Instant now) throws IOException {
         Publication publication = unit.publication();
         if (publication.isRefusedByRegistry() && !isForced) {
-            Manifest refused = unit.manifest();
             load(unit, beforeRename.orElseThrow());
-            unit.deployer().ifPresent(deployer -> deployer.withhold(refused));
             return fail(publication.text() + "; the unit keeps its former manifest");
         }
         if (publication.isPending()) {
@@ -206,10 +204,6 @@ public final class Rollout {
         }
         beforeRename = Optional.empty();
         return true;
-    }
-
-    private static Optional<String> id(Manifest manifest) {
-        return manifest.listing().map(Manifest.Listing::id);
     }
 
     private void load(Unit unit, Manifest manifest) throws IOException {

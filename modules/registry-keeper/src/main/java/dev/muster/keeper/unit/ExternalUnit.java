@@ -96,7 +96,11 @@ final class ExternalUnit implements Unit {
 
     @Override
     public Publication publication() {
-        return published.isEmpty() ? Publication.DONE : instances.publication(context.proxies());
+        if (published.isEmpty()) {
+            // After a new manifest or a new keeper, the registration follows the first probe.
+            return state.isProbed() ? Publication.AWAITS_REGISTRY : Publication.DONE;
+        }
+        return instances.publication(context.proxies());
     }
 
     @Override
