@@ -224,6 +224,34 @@ final class ApplyTest {
     }
 
     @Test
+    void reloadThatNginxRejectsInSilenceFailsTheCommandAndNoCall(TestCluster cluster) throws Exception {
+        NginxProxy proxy = NginxProxy.withoutRetries(host, app.name());
+        app.define("v1");
+        app.keep(cluster);
+        try (ServiceView view = cluster.client().view(app.name());
+                Callers callers = Callers.fast(proxy, view)) {
+            Files.writeString(
+                    host.folder().resolve("routes/busy.conf"),
+                    "server { listen 127.0.0.1:" + app.unit().port() + "; }");
+            assertThat(app.apply("v2").fails()).contains("has not loaded the new routes", "serves on");
+            callers.assertNoneFailed();
+        }
+    }
+
+    @Test
+    void lastCopyOutsideMaintenanceIsRemovedOnlyByForce(TestCluster cluster) throws IOException {
+        app.define("v1", "copies: 2");
+        app.keep(cluster);
+        awaitServing(cluster.client(), "app-1", "app-2");
+        cluster.client().maintenance().start(MaintenanceScope.instance(InstanceKey.of(app.name(), "app-1")), "");
+
+        assertThat(app.apply("v1", "copies: 1").fails()).contains("no other copy would serve");
+        assertThat(app.versions().running()).hasSize(2);
+        Apply.forced(host).succeeds();
+        assertThat(app.versions().running()).hasSize(1);
+    }
+
+    @Test
     void proxyWeightAndRouteNeedNoNewProcess(TestCluster cluster) throws IOException {
         MusterClient client = cluster.client();
         app.define("v1");

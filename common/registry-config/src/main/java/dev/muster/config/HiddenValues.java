@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.config;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
@@ -33,6 +35,7 @@ public final class HiddenValues {
                 .map(String::strip)
                 .filter(value ->
                         value.length() >= MIN_CHARS && !COMMON.matcher(value).matches())
+                .flatMap(HiddenValues::withEscapes)
                 .distinct()
                 .toList();
     }
@@ -43,11 +46,24 @@ public final class HiddenValues {
                 PARTS.stream().flatMap(part -> part.matcher(line).results()).map(match -> match.group(1)));
     }
 
+    /** The value as it appears in JSON, in string literals and in URLs. */
+    private static Stream<String> withEscapes(String value) {
+        String literal = value.replace("\\", "\\\\");
+        String form = URLEncoder.encode(value, StandardCharsets.UTF_8);
+        return Stream.of(
+                value,
+                literal,
+                literal.replace("\"", "\\\""),
+                literal.replace("'", "\\'"),
+                form,
+                form.replace("+", "%20"));
+    }
+
     /** The text has to consist of whole lines. */
     public String hideIn(String text) {
         BitSet hidden = new BitSet();
         for (String value : values) {
-            for (int start = text.indexOf(value); start >= 0; start = text.indexOf(value, start + 1)) {
+            for (int start = text.indexOf(value); start >= 0; start = text.indexOf(value, start + value.length())) {
                 int end = start + value.length();
                 if (value.length() >= DISTINCTIVE_CHARS || !(isInWord(text, start - 1) || isInWord(text, end))) {
                     hidden.set(start, end);

@@ -22,6 +22,7 @@ final class HiddenValuesTest {
             prod: 1 product is true | <hidden>: 1 product is true
             xopen-sesamex           | x<hidden>x
             args: -Dkey=k3y! -ea    | args: -Dkey=<hidden> -ea
+            ?a=first%20line         | ?a=<hidden>
             hunter2 is wrong        | <hidden> is wrong
             at pg://app:hunter2@db/a | at <hidden>
             second line             | <hidden>

@@ -14,6 +14,7 @@ import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.incident.IncidentArchive;
 import dev.muster.keeper.incident.IncidentJournal;
 import dev.muster.keeper.manifest.EnvironmentFile;
+import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
 import dev.muster.keeper.rollout.HostUnits;
 import dev.muster.keeper.rollout.Operations;
@@ -154,8 +155,14 @@ final class ControlCommands {
      * until then. Clients can poll the state with {@code ps}.
      */
     private JsonObject start(JsonObject request, String outcome, Consumer<Unit> change) {
-        boolean hasChanged =
-                Manifests.hasChanged(manifests, onLoop(() -> unit(request).manifest()));
+        Manifest manifest = onLoop(() -> unit(request).manifest());
+        boolean hasChanged = Manifests.hasChanged(manifests, manifest);
+        try {
+            var unused = EnvironmentFile.read(manifest.launch().environmentFiles());
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    manifest.unit() + " is untouched, because it could not start: " + e.getMessage(), e);
+        }
         return onLoop(() -> {
             operations.checkMayStart();
             Unit unit = unit(request);

@@ -16,6 +16,7 @@ import dev.muster.keeper.probe.Prober;
 import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.Signals;
+import dev.muster.keeper.registration.Confirmation;
 import dev.muster.keeper.registration.UnitRegistrations;
 import dev.muster.keeper.rollout.HostUnits;
 import dev.muster.keeper.rollout.Operations;
@@ -37,7 +38,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -256,8 +256,10 @@ final class Keeper implements AutoCloseable {
             }
 
             @Override
-            public OptionalLong confirmedRevision(String name) {
-                return registrations == null ? OptionalLong.of(0) : registrations.confirmedRevision(name);
+            public Optional<Confirmation> confirmation(String name) {
+                return registrations == null
+                        ? Optional.of(new Confirmation(0, false))
+                        : registrations.confirmation(name);
             }
         };
     }

@@ -86,6 +86,7 @@ final class ManifestView {
         manifest.ready().ifPresent(probe -> json.add("ready", json(probe)));
         manifest.alive().ifPresent(probe -> json.add("alive", json(probe)));
         json.addProperty("startMillis", manifest.start().toMillis());
+        json.addProperty("trialMillis", manifest.trial().toMillis());
         json.addProperty("drainMillis", manifest.drain().toMillis());
         json.addProperty("graceMillis", manifest.grace().toMillis());
         JsonObject restart = new JsonObject();

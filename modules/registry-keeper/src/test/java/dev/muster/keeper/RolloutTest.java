@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -175,6 +176,38 @@ final class RolloutTest {
         assertThat(host.command(APPLY).get("problem").getAsString()).contains("replace b first");
         assertThat(host.rollOut("{'do': 'replace', 'unit': 'b'}")).isEmpty();
         assertThat(host.status("b").get("ports").toString()).doesNotContain("21999");
+    }
+
+    @Test
+    void crashOfAReplacedCopySavesTheOthers() throws Exception {
+        define("a", "v1", "copies: 3");
+        host.start();
+        List<Long> pids = host.names().stream().map(host::awaitReady).toList();
+        define("a", "v2", "copies: 3", "trial: 3s");
+        CompletableFuture<String> failure = CompletableFuture.supplyAsync(() -> host.rollOut(APPLY));
+        await().atMost(TestHost.TIMEOUT).until(() -> history().contains("start a-2 v2"));
+        TestSignals.send("TERM", host.pid("a-1"));
+
+        assertThat(failure.join()).contains("a-1 has not lasted", "not changed: a-3");
+        assertThat(pids.subList(1, 3)).allMatch(TestHost::isAlive);
+    }
+
+    @Test
+    void onlyProcessIsNotStoppedForAConfigurationThatCannotWork() throws Exception {
+        define(
+                "a",
+                "v1",
+                "overlap: false",
+                "check: [/bin/false]",
+                "environment-file: " + host.script("variables", "A=b"));
+        host.start();
+        host.awaitReady("a");
+
+        assertThat(host.rollOut("{'do': 'replace', 'unit': 'a'}")).contains("the check ended with 1", "untouched");
+        host.script("variables", "no variable");
+        assertThat(host.command("{'do': 'restart', 'unit': 'a'}").get("problem").getAsString())
+                .contains("line 2");
+        assertThat(history()).containsExactly("start a v1");
     }
 
     @Test

@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * <p>While the registry is unreachable, the files stay unchanged and their age grows. Confined to the keeper's event loop.
  */
 public final class Routes implements AutoCloseable {
+    /** In place of an exit code: the reload command has succeeded, but the proxy has kept its configuration. */
+    public static final int RELOAD_IGNORED = -2;
+
     private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
 
     private static final Duration RELOAD_RETRY = Duration.ofSeconds(5);
@@ -74,7 +77,7 @@ public final class Routes implements AutoCloseable {
      * @param output the output of the command, on one line
      */
     public record Check(int exitCode, String output) {
-        private String reason() {
+        public String reason() {
             return "the check ended with " + exitCode + (output.isEmpty() ? "" : ": " + output);
         }
     }
@@ -85,7 +88,7 @@ public final class Routes implements AutoCloseable {
      * @param name the name of the route
      * @param service the service that the route leads to
      * @param age the time since the registry last confirmed the proxy's upstreams; empty while the proxy has none
-     * @param problem what the proxy's check rejects; empty if nothing
+     * @param problem what the proxy rejects; empty if nothing
      */
     public record State(String name, String service, Optional<Duration> age, String problem) {}
 
@@ -167,10 +170,15 @@ public final class Routes implements AutoCloseable {
     public Optional<String> problemWith(InstanceKey instance) {
         int exitCode = reloadExitCode;
         return activeTo(instance)
-                .flatMap(route -> exitCode == 0
-                        ? route.problemWith(instance).stream()
-                        : Stream.of("the reload ended with " + exitCode))
+                .flatMap(route ->
+                        exitCode == 0 ? route.problemWith(instance).stream() : Stream.of(reloadProblem(exitCode)))
                 .findFirst();
+    }
+
+    private static String reloadProblem(int exitCode) {
+        return exitCode == RELOAD_IGNORED
+                ? "the proxy has not loaded the new routes; see its log"
+                : "the reload command ended with " + exitCode;
     }
 
     private Stream<Route> activeTo(InstanceKey instance) {
@@ -179,7 +187,13 @@ public final class Routes implements AutoCloseable {
 
     /** The state of each route. */
     public List<State> states() {
-        return all.stream().map(route -> route.state(clock.instant())).toList();
+        int exitCode = reloadExitCode;
+        return all.stream()
+                .map(route -> route.state(clock.instant()))
+                .map(state -> exitCode == 0
+                        ? state
+                        : new State(state.name(), state.service(), state.age(), reloadProblem(exitCode)))
+                .toList();
     }
 
     @Override
@@ -211,7 +225,7 @@ public final class Routes implements AutoCloseable {
                 int exitCode = proxy.reload();
                 reloadExitCode = exitCode;
                 if (exitCode != 0) {
-                    LOG.warn("the check accepted the routes, but the reload command ended with {}", exitCode);
+                    LOG.warn("the check accepted the routes, but {}", reloadProblem(exitCode));
                 }
             }
         } catch (IOException | RuntimeException e) {

@@ -22,6 +22,10 @@ import java.util.regex.Pattern;
  */
 public final class EnvironmentFile {
     private static final long MAX_BYTES = 256 << 10;
+
+    /** Linux starts no program with a longer one. */
+    private static final int MAX_VARIABLE_BYTES = (128 << 10) - 1;
+
     private static final Pattern EMPTY_LINE = Pattern.compile("\\h*+(?:[#;][^\\n]*+)?\\n");
     private static final Pattern NAME = Pattern.compile("\\h*+(?:export\\h++)?([A-Za-z_][A-Za-z0-9_.-]*+)\\h*+=");
     private static final Pattern OPENING_QUOTE = Pattern.compile("\\h*+([\"'])");
@@ -87,7 +91,12 @@ public final class EnvironmentFile {
                 String name = take(NAME)
                         .orElseThrow(() -> problem("no variable (expected: NAME=value, or a comment after #)"));
                 Optional<String> quote = take(OPENING_QUOTE);
-                variables.put(name, quote.isPresent() ? quoted(quote.get().charAt(0)) : unquoted());
+                String value = quote.isPresent() ? quoted(quote.get().charAt(0)) : unquoted();
+                if ((name + "=" + value).getBytes(StandardCharsets.UTF_8).length > MAX_VARIABLE_BYTES) {
+                    throw new IOException(
+                            name + " is too long (expected: up to " + MAX_VARIABLE_BYTES + " bytes with its name)");
+                }
+                variables.put(name, value);
             }
         }
         return variables;

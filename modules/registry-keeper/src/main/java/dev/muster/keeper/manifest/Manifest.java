@@ -28,6 +28,7 @@ import java.util.OptionalInt;
  * @param ready the readiness probe
  * @param alive the liveness probe
  * @param start the maximum time until the unit is ready
+ * @param trial the time for which the new process of a deployment has to stay ready
  * @param drain the time between DRAINING and the stop of the unit
  * @param grace the maximum time between the stop and SIGKILL
  * @param overlap false if two processes must never run at once
@@ -53,6 +54,7 @@ public record Manifest(
         Optional<Probe> ready,
         Optional<Probe> alive,
         Duration start,
+        Duration trial,
         Duration drain,
         Duration grace,
         boolean overlap,

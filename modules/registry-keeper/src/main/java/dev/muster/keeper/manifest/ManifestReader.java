@@ -39,6 +39,7 @@ final class ManifestReader {
             "before",
             "copies",
             "overlap",
+            "trial",
             "folder",
             "pid-file",
             "stop",
@@ -168,6 +169,10 @@ final class ManifestReader {
                 probes.probe(top, "ready"),
                 probes.probe(top, "alive"),
                 top.get("start", Duration.ofSeconds(90), Values.duration(NameRules.MIN_DURATION, NameRules.DAY)),
+                top.get(
+                        "trial",
+                        Duration.ofSeconds(top.has("ready") || top.has("alive") ? 1 : 5),
+                        Values.duration(Duration.ZERO, NameRules.DAY)),
                 top.get(
                         "drain",
                         listing.isPresent() ? Duration.ofSeconds(2) : Duration.ZERO,

@@ -54,6 +54,7 @@ public final class RunningManifest {
                 combine(started.ready(), loaded.ready()),
                 combine(started.alive(), loaded.alive()),
                 loaded.start(),
+                loaded.trial(),
                 loaded.drain(),
                 loaded.grace(),
                 loaded.overlap(),

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Asks the registry whether it shows an instance as its registration wants. Never blocks. Confined to the keeper's event loop. */
@@ -21,7 +20,7 @@ final class ListingChecks {
     private static final long REPEAT_NANOS = Duration.ofMillis(200).toNanos();
     private static final long VALID_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private record Answer(ServiceInstance wanted, OptionalLong revision, long nanos) {}
+    private record Answer(ServiceInstance wanted, Optional<Confirmation> confirmation, long nanos) {}
 
     private final MusterClient client;
     private final Map<String, CompletableFuture<Answer>> lookups = new HashMap<>();
@@ -31,8 +30,8 @@ final class ListingChecks {
         this.client = client;
     }
 
-    /** The revision from which lists show the instance, if a lookup has just confirmed that. Starts the next lookup. */
-    OptionalLong confirmedRevision(String unit, Registration registration, ServiceInstance wanted) {
+    /** The result of a lookup that has just ended. Starts the next lookup. */
+    Optional<Confirmation> confirmation(String unit, Registration registration, ServiceInstance wanted) {
         CompletableFuture<Answer> lookup = lookups.get(unit);
         if (lookup != null && lookup.isDone()) {
             answers.put(unit, lookup.join());
@@ -43,7 +42,7 @@ final class ListingChecks {
         if (age > REPEAT_NANOS && (lookup == null || lookup.isDone())) {
             lookups.put(unit, lookUp(registration, wanted));
         }
-        return age < VALID_NANOS ? last.orElseThrow().revision() : OptionalLong.empty();
+        return age < VALID_NANOS ? last.orElseThrow().confirmation() : Optional.empty();
     }
 
     /** Earlier answers do not count after a change of the unit. */
@@ -60,10 +59,13 @@ final class ListingChecks {
                         .withNotServing())
                 .thenApply(result -> result.instances().stream()
                         .filter(listed -> shows(listed, registration, wanted))
-                        .mapToLong(listed -> listed.listing().modifyRevision())
+                        .map(listed -> new Confirmation(
+                                listed.listing().modifyRevision(),
+                                wanted.status() == InstanceStatus.UP
+                                        && (listed.status() != InstanceStatus.UP || listed.weight() == 0)))
                         .findFirst())
-                .exceptionally(noAnswer -> OptionalLong.empty())
-                .thenApply(revision -> new Answer(wanted, revision, System.nanoTime()));
+                .exceptionally(noAnswer -> Optional.empty())
+                .thenApply(found -> new Answer(wanted, found, System.nanoTime()));
     }
 
     /** An operator or maintenance may hide the status UP. */
@@ -74,7 +76,7 @@ final class ListingChecks {
                 && (wanted.status() == InstanceStatus.UP || listed.status() != InstanceStatus.UP);
     }
 
-    private static List<Integer> ports(ServiceInstance instance) {
+    static List<Integer> ports(ServiceInstance instance) {
         return instance.endpoints().stream().map(Endpoint::port).sorted().toList();
     }
 }

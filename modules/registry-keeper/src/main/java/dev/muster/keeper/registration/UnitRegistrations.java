@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -119,23 +118,19 @@ public final class UnitRegistrations implements AutoCloseable {
         thread.execute(this::reconcile);
     }
 
-    /** Whether the list lacks an instance that should be UP, only because it is older than the registration. */
+    /** Whether the list lacks an instance that should be UP, or has its former ports, only because it is older than the registration. */
     public boolean isMissingFrom(ServiceSnapshot list) {
         return latest.entrySet().stream().anyMatch(unit -> {
             InstanceKey key = unit.getValue().instance.key();
             return unit.getValue().instance.status() == InstanceStatus.UP
                     && key.namespace().equals(list.namespace())
                     && key.service().equals(list.service())
-                    && list.serving().stream()
-                            .noneMatch(instance -> instance.id().equals(key.id()))
-                    && isRegisteredAfter(unit.getKey(), list.position().revision());
+                    && list.all().stream()
+                            .noneMatch(listed -> listed.id().equals(key.id())
+                                    && ListingChecks.ports(listed)
+                                            .equals(ListingChecks.ports(unit.getValue().instance)))
+                    && problem(unit.getKey()).isEmpty();
         });
-    }
-
-    /** An incarnation is the revision of its registration. */
-    private boolean isRegisteredAfter(String unit, long revision) {
-        Registration registration = activeRegistration(unit);
-        return registration == null ? problem(unit).isEmpty() : registration.incarnation() > revision;
     }
 
     /** The reason why a unit is not registered as desired; empty if the registry is merely unreachable. */
@@ -154,13 +149,13 @@ public final class UnitRegistrations implements AutoCloseable {
                         .map(UnitRegistrations::describe);
     }
 
-    /** The revision from which lists show the unit as desired; empty until the registry has confirmed that. Callers poll it. */
-    public OptionalLong confirmedRevision(String unit) {
+    /** Empty until the registry shows the unit as desired. Callers poll it. */
+    public Optional<Confirmation> confirmation(String unit) {
         Entry entry = upToDateEntry(unit);
         Registration registration = activeRegistration(unit);
         return entry == null || registration == null
-                ? OptionalLong.empty()
-                : checks.confirmedRevision(unit, registration, entry.desired.instance);
+                ? Optional.empty()
+                : checks.confirmation(unit, registration, entry.desired.instance);
     }
 
     /** Completes when all earlier desired states were sent, and deregistrations are answered or have timed out. */

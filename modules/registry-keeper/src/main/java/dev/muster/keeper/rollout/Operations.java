@@ -57,7 +57,7 @@ public final class Operations {
 
     public void cancel() {
         rollouts.values().forEach(Rollout::cancel);
-        deployers().forEach(UnitDeployer::cancel);
+        deployers().forEach(deployer -> deployer.cancel("cancelled by an operator"));
     }
 
     /** Begins the shutdown, unless it has begun. */

@@ -2,10 +2,8 @@
 package dev.muster.keeper.rollout;
 
 import dev.muster.config.FileProblem;
-import dev.muster.config.Values;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifests;
-import dev.muster.keeper.manifest.Overlap;
 import dev.muster.keeper.unit.DeploymentOptions;
 import dev.muster.keeper.unit.Publication;
 import dev.muster.keeper.unit.Unit;
@@ -18,7 +16,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Rollout {
     private static final Logger LOG = LoggerFactory.getLogger(Rollout.class);
-    private static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Duration STALL = Duration.ofSeconds(30);
     private static final int MAX_LINES = 10_000;
 
@@ -55,6 +55,11 @@ public final class Rollout {
     /** The units that were removed to make room for the next change. They return if that fails. */
     private final List<Manifest> displaced = new ArrayList<>();
 
+    /** The units that this rollout has given a new process, with the number of its start. */
+    private final Map<Unit, Long> deployed = new LinkedHashMap<>();
+
+    private Optional<String> setback = Optional.empty();
+    private Optional<StopGuard> guard = Optional.empty();
     private boolean isForced;
     private boolean isCancelled;
     private Instant since;
@@ -133,14 +138,23 @@ public final class Rollout {
     }
 
     public void tick(Instant now) {
+        if (isOver()) {
+            return;
+        }
         try {
+            watchDeployed();
             while (!isOver()
                     && (changing.isPresent() ? hasFinished(changing.get()) : begin(remaining.getFirst(), now))) {
                 if (remaining.removeFirst().target().isPresent()) {
                     displaced.clear();
                 }
+                guard = Optional.empty();
                 changing = Optional.empty();
                 since = now;
+            }
+            if (isOver()) {
+                failure = failure.or(() -> setback);
+                deployed.clear();
             }
         } catch (IOException e) {
             fail(FileProblem.text(e));
@@ -157,6 +171,9 @@ public final class Rollout {
         }
         if (isCancelled && planned.verb() != PlannedChange.Verb.KEEP) {
             return fail("cancelled by an operator");
+        }
+        if (planned.verb() != PlannedChange.Verb.KEEP && !haveLasted(now)) {
+            return false;
         }
         if (planned.target().isEmpty()) {
             return remove(planned.unit(), now);
@@ -175,10 +192,8 @@ public final class Rollout {
         // An operator may have stopped or started the unit since the plan.
         PlannedChange change = PlannedChange.of(unit.get(), target);
         if (change.verb() == PlannedChange.Verb.REPLACE) {
-            boolean overlaps = Overlap.obstacle(
-                            unit.get().deployer().orElseThrow().deployed(), target.manifest())
-                    .isEmpty();
-            return mayStop(unit.get(), overlaps, now) && deploy(unit.get(), target.manifest(), false);
+            return mayStop(unit.get(), Optional.of(target.manifest()), now)
+                    && deploy(unit.get(), target.manifest(), false);
         }
         beforeRename = Optional.of(unit.get().manifest())
                 .filter(former -> !PlannedChange.id(former).equals(PlannedChange.id(target.manifest())));
@@ -197,7 +212,7 @@ public final class Rollout {
             return fail(publication.text() + "; the unit keeps its former manifest");
         }
         if (publication.isPending()) {
-            if (now.isBefore(since.plus(REGISTRY_TIMEOUT))) {
+            if (now.isBefore(since.plus(StopGuard.REGISTRY_TIMEOUT))) {
                 return false;
             }
             say("its new id is not confirmed by " + publication.text());
@@ -262,16 +277,8 @@ public final class Rollout {
             return fail(units.invalid().getOrDefault(name, "its state is unknown"));
         }
         Unit unit = found.get();
-        List<Unit> staying = units.named(unit.manifest().name()).stream()
-                .filter(copy -> copy != unit && !units.isUndefined(copy))
-                .toList();
-        if (!isForced
-                && unit.isReady()
-                && !staying.isEmpty()
-                && staying.stream().noneMatch(Unit::isReady)) {
-            return fail("it is not removed, because none of the remaining copies is ready; --force removes it");
-        }
-        if (mayStop(unit, false, now)) {
+
+        if (mayStop(unit, Optional.empty(), now)) {
             if (unit.isWanted()
                     && remaining.stream().anyMatch(later -> later.target().isPresent())) {
                 displaced.add(unit.deployer().map(UnitDeployer::deployed).orElse(unit.manifest()));
@@ -284,19 +291,45 @@ public final class Rollout {
         return false;
     }
 
-    /** A unit is touched only if its callers can be told. With overlap, the new process may be what ends a refusal. */
-    private boolean mayStop(Unit unit, boolean overlaps, Instant now) {
-        Publication publication = unit.publication();
-        if (publication.isRefused() && !overlaps && !isForced) {
-            return fail(publication.text() + "; the process is untouched. --force goes on and accepts failed calls");
+    private boolean haveLasted(Instant now) {
+        Optional<Unit> unready = deployed.keySet().stream()
+                .filter(unit -> unit.isWanted() && !unit.isReady())
+                .findFirst();
+        Optional<String> reason = setback.or(() -> unready.filter(
+                        unit -> now.isAfter(since.plus(unit.manifest().start())))
+                .map(unit -> "the new process of " + unit.unit() + " has not stayed ready"));
+        if (reason.isPresent()) {
+            return fail("not changed, because " + reason.get());
         }
-        if (isForced || !publication.isPending()) {
+        unready.ifPresent(unit -> say("waiting for " + unit.unit() + " to be ready again"));
+        return unready.isEmpty();
+    }
+
+    private boolean mayStop(Unit unit, Optional<Manifest> next, Instant now) {
+        if (isForced) {
             return true;
         }
-        return now.isAfter(since.plus(REGISTRY_TIMEOUT))
-                && fail(
-                        publication.text() + " gave no confirmation within " + Values.text(REGISTRY_TIMEOUT)
-                                + ", so callers would not learn of a change; the process is untouched. See 'muster keeper ps'; --force goes on and accepts failed calls");
+        StopGuard present = guard.orElseGet(() -> new StopGuard(units, unit, next, now));
+        guard = Optional.of(present);
+        return present.hasDecided(now)
+                && present.objection()
+                        .map(
+                                text -> fail(
+                                        text
+                                                + "; the process is untouched. See 'muster keeper ps'; --force goes on and accepts failed calls"))
+                        .orElse(true);
+    }
+
+    /** A version that fails after its trial must not reach the remaining copies. Stays with the first such unit. */
+    private void watchDeployed() {
+        if (setback.isEmpty() && !isCancelled) {
+            setback = deployed.entrySet().stream()
+                    .filter(unit -> unit.getKey().isWanted() && unit.getKey().wantedStart() != unit.getValue())
+                    .findFirst()
+                    .map(unit -> "the new process of " + unit.getKey().unit() + " has not lasted");
+            setback.ifPresent(
+                    reason -> changing.flatMap(Unit::deployer).ifPresent(deployer -> deployer.cancel(reason)));
+        }
     }
 
     private boolean hasFinished(Unit unit) {
@@ -315,6 +348,7 @@ public final class Rollout {
         say(deployer.progress());
         if (deployer.hasSucceeded()) {
             prepared.add(unit.manifest().name());
+            deployed.put(unit, unit.wantedStart());
         }
         return deployer.hasSucceeded();
     }

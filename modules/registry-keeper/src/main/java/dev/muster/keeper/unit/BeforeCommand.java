@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,7 @@ final class BeforeCommand {
     private void terminate(Instant now) {
         Preparation abandoned = current;
         if (abandoned != null && !abandoned.isOver()) {
-            Stream<ProcessId> own = Stream.ofNullable(child)
+            Stream<ProcessId> own = Optional.ofNullable(child).stream()
                     .filter(Process::isAlive)
                     .flatMap(process -> context.processes().find(process.pid()).stream());
             earlier = Stream.concat(own, findMarked().stream()).distinct().toList();

@@ -6,6 +6,8 @@ import dev.muster.keeper.manifest.Overlap;
 import dev.muster.reserved.IncidentType;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * and reports the outcome when the unit has one process again. No I/O; not thread-safe.
  */
 final class Deployment {
-    // The time that a new process has to stay ready. Without a probe, it is ready when it runs.
-    private static final Duration TRIAL = Duration.ofSeconds(1);
-    private static final Duration TRIAL_WITHOUT_PROBE = Duration.ofSeconds(5);
 
     /** How long the outcome waits for the registry, or for the start of the former manifest. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -199,6 +198,13 @@ final class Deployment {
         UnitProcess old = running.old();
         if (running.failure().isEmpty() && isTrying(processes.current())) {
             judge(processes.current(), old, isForced, now);
+        } else if (running.failure().isEmpty() && old.isStandby() && old.phase() == Phase.DRAINING) {
+            old.keepUntil(Instant.MAX);
+            if (old.isDrained(now)
+                    && hasPassedTrial(
+                            processes.serving(), old.since().plus(old.manifest().drain()), now)) {
+                old.release();
+            }
         }
         running.failure().ifPresent(reason -> {
             stage = Stage.RETURNING;
@@ -216,9 +222,7 @@ final class Deployment {
                 && !isForced
                 && !replacement.orElseThrow().overlaps()) {
             processes.abort(publication.text(), now);
-        } else if (next.phase() == Phase.READY
-                && hasLasted(next, next.hasProbe() ? TRIAL : TRIAL_WITHOUT_PROBE, now)
-                && isSettled(now)) {
+        } else if (hasPassedTrial(next, Instant.MIN, now) && isSettled(now)) {
             processes.finish();
             end(
                     Stage.SUCCEEDED,
@@ -231,6 +235,19 @@ final class Deployment {
                                     ? "; the old process did not end within its grace and was killed"
                                     : ""));
         }
+    }
+
+    /** Whether the process has stayed ready for its trial and until {@code earliest}, and has answered a probe since. */
+    private boolean hasPassedTrial(UnitProcess next, Instant earliest, Instant now) {
+        Instant end = Collections.max(List.of(earliest, next.since().plus(target.trial())));
+        if (next.phase() != Phase.READY || now.isBefore(end)) {
+            return false;
+        }
+        boolean hasAnswered = next.proof().existsSince(end);
+        if (!hasAnswered && now.isAfter(end.plus(target.start()))) {
+            processes.abort("the new process no longer passes its probe", now);
+        }
+        return hasAnswered;
     }
 
     private void awaitReturn(UnitProcess only, Instant now) {
@@ -260,7 +277,7 @@ final class Deployment {
                     ? "; not confirmed by " + publication.text()
                     : "; it is not ready";
         }
-        return publication.isRefused() ? "; " + publication.text() : "";
+        return !text.equals(publication.text()) && !publication.text().isEmpty() ? "; " + publication.text() : "";
     }
 
     private void end(Stage outcome, String report) {

@@ -34,7 +34,7 @@ final class DeploymentText {
             return "waiting for the connections of the old process" + pid;
         }
         return switch (last.phase()) {
-            case DRAINING -> "draining the old process" + pid;
+            case DRAINING -> last.isDrained(now) ? "watching the new process" : "draining the old process" + pid;
             case STOPPING, HUNG -> "stopping the old process" + pid;
             case DOWN, STARTING, READY, UNREADY -> "starting the new process";
         };

@@ -13,6 +13,7 @@ import dev.muster.keeper.process.Launcher;
 import dev.muster.keeper.process.ProcessId;
 import dev.muster.keeper.process.Processes;
 import dev.muster.keeper.process.Signals;
+import dev.muster.keeper.registration.Confirmation;
 import dev.muster.keeper.registration.UnitRegistrations;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -109,7 +109,7 @@ public record KeeperContext(
         /** See {@link UnitRegistrations#problem}. */
         Optional<String> problem(String name);
 
-        /** See {@link UnitRegistrations#confirmedRevision}. */
-        OptionalLong confirmedRevision(String name);
+        /** See {@link UnitRegistrations#confirmation}. */
+        Optional<Confirmation> confirmation(String name);
     }
 }

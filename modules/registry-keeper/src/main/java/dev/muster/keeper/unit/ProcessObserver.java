@@ -79,12 +79,19 @@ final class ProcessObserver implements UnitProbes.Listener, AutoCloseable {
         }
         applyNewPolicies();
         observeConnections();
+        process.id()
+                .filter(id -> process.isServing() && process.proof().isWanted() && driver.knowsEnvironment(now()))
+                .ifPresent(id -> probes.prove(process.proof(), id, process.ports(), now()));
         if (process.id().isEmpty() && driver.followPidFile()) {
             machine.started(process, now());
         }
         Optional<Exit> exit = driver.pollExit(now());
         if (exit.isPresent()) {
-            LOG.info("{}: process {} ended: {}", process.manifest().unit(), process.pid(), exit.get());
+            LOG.info(
+                    "{}: process {} ended: {}",
+                    process.manifest().unit(),
+                    process.pid(),
+                    process.isRetiring() && exit.get().equals(Exit.UNKNOWN) ? "as requested" : exit.get());
             report(jvm -> jvm.examineExit(exit.get()));
             machine.exited(process, exit.get(), now());
         } else if (process.isOverdue(now())) {

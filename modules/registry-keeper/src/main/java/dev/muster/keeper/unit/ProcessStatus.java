@@ -24,7 +24,11 @@ final class ProcessStatus {
                 !runs && serving.hasExceededGrace()
                         ? "it did not end within its grace of " + Values.text(loaded.grace()) + " and was killed"
                         : "");
-        status.addProperty("changed", runs && RunningManifest.isOutdated(serving.manifest(), loaded));
+        status.addProperty(
+                "changed",
+                runs
+                        && machine.deployments().running().isEmpty()
+                        && RunningManifest.isOutdated(serving.manifest(), loaded));
         status.addProperty(
                 "withheld",
                 machine.manifests().isWithholding()

@@ -8,6 +8,8 @@ package dev.muster.keeper.unit;
  */
 public record Publication(State state, String text) {
     static final Publication DONE = new Publication(State.DONE, "");
+    static final Publication HIDDEN =
+            new Publication(State.DONE, "maintenance or an operator keeps calls away from it");
     static final Publication AWAITS_REGISTRY = new Publication(State.AWAITS_REGISTRY, "the registry");
 
     enum State {
@@ -16,6 +18,11 @@ public record Publication(State state, String text) {
         AWAITS_ROUTES,
         REFUSED_BY_REGISTRY,
         REFUSED_BY_PROXY
+    }
+
+    /** Whether a ready unit gets calls. */
+    public boolean isOffered() {
+        return equals(DONE);
     }
 
     public boolean isPending() {

@@ -2,12 +2,14 @@
 package dev.muster.keeper.unit;
 
 import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.memory.LogExcerpt;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** What a rollout can do with a unit that has a process. Confined to the keeper's event loop. */
 public final class UnitDeployer {
@@ -17,6 +19,7 @@ public final class UnitDeployer {
     private final Deployments deployments;
     private final UnitRoutes routes;
     private final UnitSecrets secrets;
+    private final KeeperContext context;
     private final InstantSource clock;
     private final Runnable act;
     private Optional<Deployment> last;
@@ -24,12 +27,14 @@ public final class UnitDeployer {
     private List<String> quoted = List.of();
 
     /** {@code act} stores and executes the decisions of the state machine. */
-    UnitDeployer(UnitStateMachine machine, UnitRoutes routes, UnitSecrets secrets, InstantSource clock, Runnable act) {
+    UnitDeployer(
+            UnitStateMachine machine, UnitRoutes routes, UnitSecrets secrets, KeeperContext context, Runnable act) {
         this.machine = machine;
         this.deployments = machine.deployments();
         this.routes = routes;
         this.secrets = secrets;
-        this.clock = clock;
+        this.context = context;
+        this.clock = context.clock();
         this.act = act;
         this.last = deployments.running();
     }
@@ -57,6 +62,19 @@ public final class UnitDeployer {
         act.run();
     }
 
+    /** Runs the command {@code check} of a manifest, unless that needs its own ports, route files or migration. Returns the problem. */
+    public CompletableFuture<Optional<String>> check(Manifest target) {
+        if (target.check().isEmpty()
+                || target.check().stream().anyMatch(Template::hasPort)
+                || !target.launch().before().isEmpty()
+                || !target.routes().equals(deployed().routes())) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return CompletableFuture.supplyAsync(
+                        new UnitPrograms(target, machine.serving().slot(), secrets, context)::check, context.workers())
+                .thenApply(check -> Optional.of(check.reason()).filter(reason -> check.exitCode() != 0));
+    }
+
     /** Begins a deployment. No other one may be running. */
     public void deploy(Manifest target, DeploymentOptions options) {
         output = Optional.empty();
@@ -71,8 +89,8 @@ public final class UnitDeployer {
         deployments.force();
     }
 
-    public void cancel() {
-        deployments.running().ifPresent(deployment -> deployment.cancel("cancelled by an operator", clock.instant()));
+    public void cancel(String reason) {
+        deployments.running().ifPresent(deployment -> deployment.cancel(reason, clock.instant()));
         act.run();
     }
 

@@ -10,11 +10,11 @@ import dev.muster.keeper.incident.Incident;
 import dev.muster.keeper.manifest.Manifest;
 import dev.muster.keeper.manifest.Manifest.Address;
 import dev.muster.keeper.manifest.Manifest.Listing;
+import dev.muster.keeper.registration.Confirmation;
 import dev.muster.keeper.registration.UnitRegistrations;
 import dev.muster.reserved.IncidentType;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Registers the one instance of a unit, as the manifest of one process describes it. Confined to the keeper's event loop. */
 final class UnitInstances {
@@ -72,15 +72,15 @@ final class UnitInstances {
         if (manifest.listing().isEmpty()) {
             return Publication.DONE;
         }
-        OptionalLong revision = registry.confirmedRevision(manifest.unit());
-        if (revision.isEmpty()) {
+        Optional<Confirmation> confirmed = registry.confirmation(manifest.unit());
+        if (confirmed.isEmpty()) {
             return problem()
                     .map(text -> new Publication(Publication.State.REFUSED_BY_REGISTRY, text))
                     .orElse(Publication.AWAITS_REGISTRY);
         }
         InstanceKey key = key(manifest.listing().get());
         for (var proxy : proxies.entrySet()) {
-            if (proxy.getValue().lagBehind(key, revision.getAsLong())) {
+            if (proxy.getValue().lagBehind(key, confirmed.get().revision())) {
                 return new Publication(Publication.State.AWAITS_ROUTES, "the routes of " + proxy.getKey());
             }
             Optional<String> problem = proxy.getValue().problemWith(key);
@@ -88,7 +88,7 @@ final class UnitInstances {
                 return new Publication(Publication.State.REFUSED_BY_PROXY, proxy.getKey() + ": " + problem.get());
             }
         }
-        return Publication.DONE;
+        return confirmed.get().isHidden() ? Publication.HIDDEN : Publication.DONE;
     }
 
     Incident incident(IncidentType type, String id, String text) {

@@ -64,7 +64,7 @@ final class UnitKeeper implements Unit {
                 registry,
                 this::programs,
                 reason -> record(incident(new Action.RecordIncident(IncidentType.ROUTES_KEPT_BACK, "routes", reason))));
-        this.deployer = new UnitDeployer(machine, routes, secrets, context.clock(), this::act);
+        this.deployer = new UnitDeployer(machine, routes, secrets, context, this::act);
         this.before = new BeforeCommand(manifest.unit(), this::launchBefore, context);
         machine.conditions().requireRouteFiles(routes::haveFilesOf);
     }

@@ -31,6 +31,7 @@ final class UnitProbes {
 
     private final PeriodicProbe ready;
     private final PeriodicProbe alive;
+    private final PeriodicProbe proving;
 
     /** Receives the results. */
     interface Listener {
@@ -52,6 +53,7 @@ final class UnitProbes {
         this.started = new PeriodicProbe(startProbe.orElse(NOT_STOPPED), context.loop());
         this.ready = new PeriodicProbe(startProbe.orElse(NOT_STOPPED), context.loop());
         this.alive = new PeriodicProbe(manifest.alive().orElse(NOT_STOPPED), context.loop());
+        this.proving = new PeriodicProbe(NOT_STOPPED, context.loop());
         started.reset(true);
     }
 
@@ -84,6 +86,15 @@ final class UnitProbes {
     private CompletableFuture<Boolean> isAlive(ProcessId process, Map<String, Integer> ports, Listener listener) {
         return run(manifest.alive(), process, ports)
                 .thenApplyAsync(success -> success || listener.isPausedByKeeper(), context.loop());
+    }
+
+    /** Repeats the probe of the start until it passes, however long its interval is. */
+    void prove(Proof proof, ProcessId process, Map<String, Integer> ports, Instant now) {
+        proving.probeIfDue(now, () -> run(startProbe, process, ports), result -> {
+            if (result.success()) {
+                proof.passed(now);
+            }
+        });
     }
 
     private CompletableFuture<Boolean> run(Optional<Probe> probe, ProcessId process, Map<String, Integer> ports) {

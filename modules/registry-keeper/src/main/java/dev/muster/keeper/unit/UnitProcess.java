@@ -40,6 +40,7 @@ final class UnitProcess {
     private final Map<MemoryOption, Long> sizes;
     private final Consumer<Action> actions;
     private final PendingError error;
+    private final Proof proof = new Proof();
     private Manifest manifest;
     private Phase phase;
     private Instant since;
@@ -139,6 +140,10 @@ final class UnitProcess {
 
     JvmFacts jvm() {
         return jvm;
+    }
+
+    Proof proof() {
+        return proof;
     }
 
     PendingError error() {

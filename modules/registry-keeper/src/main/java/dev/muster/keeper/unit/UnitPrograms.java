@@ -8,6 +8,7 @@ import dev.muster.keeper.manifest.Template;
 import dev.muster.keeper.memory.LaunchCommand;
 import dev.muster.keeper.memory.MemoryWatch;
 import dev.muster.keeper.process.Launcher;
+import dev.muster.keeper.process.NginxWorkers;
 import dev.muster.keeper.process.ProcessId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -100,8 +101,18 @@ final class UnitPrograms {
         return launch(argv, UnaryOperator.identity(), log, marker);
     }
 
+    /** Reloads a proxy, and returns the exit code or {@link Routes#RELOAD_IGNORED}. */
+    int reloadRoutes() {
+        Optional<NginxWorkers> workers =
+                process.filter(id -> manifest.canReload()).flatMap(NginxWorkers::of);
+        int exitCode = reloadUnchecked();
+        return exitCode == 0 && workers.filter(former -> !former.awaitNewOne()).isPresent()
+                ? Routes.RELOAD_IGNORED
+                : exitCode;
+    }
+
     /** Sends the reload signal or runs the reload command, if there is one. Returns its exit code. */
-    int reloadUnchecked() {
+    private int reloadUnchecked() {
         Optional<String> signal = manifest.signals().reload();
         if (signal.isEmpty()) {
             return manifest.reload().isEmpty() ? 0 : run(manifest.reload());

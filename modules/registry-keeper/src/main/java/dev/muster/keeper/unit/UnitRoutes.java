@@ -100,7 +100,7 @@ final class UnitRoutes implements Routes.Proxy, AutoCloseable {
 
     @Override
     public int reload() {
-        return Objects.requireNonNull(programs).reloadUnchecked();
+        return Objects.requireNonNull(programs).reloadRoutes();
     }
 
     @Override

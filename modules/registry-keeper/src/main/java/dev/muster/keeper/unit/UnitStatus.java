@@ -48,6 +48,7 @@ final class UnitStatus {
                                 Stream.of(Optional.ofNullable(record.cause()).orElse(""), listing),
                                 routes.stream().map(Routes.State::problem))
                         .filter(note -> !note.isEmpty())
+                        .distinct()
                         .collect(Collectors.joining("; ")));
         JsonObject given = new JsonObject();
         ports.forEach(given::addProperty);

@@ -60,7 +60,7 @@ final class Unlisting {
         if (failure.isPresent()) {
             refused = processes.serving() == process ? null : processes.serving();
             processes.abort(failure.get(), now);
-        } else if (publication.equals(Publication.DONE)
+        } else if (publication.state() == Publication.State.DONE
                 || (publication.isRefused() && (process == refused || processes.isHealing(process)))
                 || (isUrgent && waited.compareTo(SHORT_WAIT) >= 0)) {
             process.unlisted(now);

@@ -49,6 +49,12 @@ final class EnvironmentFileTest {
     }
 
     @Test
+    void valueThatLinuxWouldRefuseIsRefused() {
+        assertThatThrownBy(() -> EnvironmentFile.parse("A=" + "x".repeat(128 << 10)))
+                .hasMessageContaining("A is too long");
+    }
+
+    @Test
     void fileThatOthersCanWriteIsRefused(@TempDir Path folder) throws IOException {
         Path file = Files.setPosixFilePermissions(
                 Files.writeString(folder.resolve("a"), "A=b"), PosixFilePermissions.fromString("rw-rw-rw-"));

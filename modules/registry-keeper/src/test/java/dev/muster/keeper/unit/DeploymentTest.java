@@ -170,6 +170,27 @@ final class DeploymentTest {
     }
 
     @Test
+    void oldProcessStaysWhileTheProbesOfAHangingSuccessorTimeOut() {
+        start();
+        deploy("v2");
+        host.run(4);
+        assertThat(host.listed.version()).isEqualTo("v2");
+        host.programs.get(2L).age = -1_000;
+        host.run(20);
+        assertOutcome("the new process no longer passes its probe; pid 1 (version v1) serves on");
+    }
+
+    @Test
+    void oldProcessOutlastsTheTrialOfTheNewOne() {
+        start();
+        deploy("v2", "trial: 1m");
+        host.run(50);
+        host.exit(host.machine.serving());
+        host.run(3);
+        assertOutcome("the new process failed: exit 3; pid 1 (version v1) serves on");
+    }
+
+    @Test
     void failedMigrationTouchesNoProcess() {
         port = "80";
         start();

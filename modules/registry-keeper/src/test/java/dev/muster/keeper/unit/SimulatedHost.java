@@ -197,6 +197,7 @@ final class SimulatedHost {
         if (program.hangs) {
             machine.hung(process, "no answer", now);
         } else if (++program.age >= 3 && !program.version.equals("stalls")) {
+            process.proof().passed(now);
             machine.readinessProbed(process, true, now);
         }
     }

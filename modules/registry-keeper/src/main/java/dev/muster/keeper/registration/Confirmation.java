@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.registration;
+
+/**
+ * The registry shows an instance as its keeper wants. Immutable.
+ *
+ * @param revision the revision from which lists show that
+ * @param isHidden whether maintenance or an operator keeps calls away from an instance that should be UP
+ */
+public record Confirmation(long revision, boolean isHidden) {}

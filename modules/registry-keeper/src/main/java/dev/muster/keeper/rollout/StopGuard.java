@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.rollout;
+
+import dev.muster.config.Values;
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.manifest.Overlap;
+import dev.muster.keeper.unit.Publication;
+import dev.muster.keeper.unit.Unit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Decides whether a rollout may touch a running unit without {@code --force}. Confined to the keeper's event loop. */
+final class StopGuard {
+    static final Duration REGISTRY_TIMEOUT = Duration.ofSeconds(10);
+
+    private final HostUnits units;
+    private final Unit unit;
+    private final boolean overlaps;
+    private final CompletableFuture<Optional<String>> check;
+    private final Instant deadline;
+    private Optional<String> objection = Optional.empty();
+
+    /** {@code next} is empty for a removal. */
+    StopGuard(HostUnits units, Unit unit, Optional<Manifest> next, Instant now) {
+        this.units = units;
+        this.unit = unit;
+        this.overlaps = next.filter(manifest -> Overlap.obstacle(
+                                unit.deployer().orElseThrow().deployed(), manifest)
+                        .isEmpty())
+                .isPresent();
+        this.check = next.filter(manifest -> !overlaps && unit.isReady())
+                .map(manifest -> unit.deployer().orElseThrow().check(manifest))
+                .orElse(CompletableFuture.completedFuture(Optional.empty()));
+        this.deadline = now.plus(REGISTRY_TIMEOUT);
+    }
+
+    /** Polls until {@link #objection} is final. With overlap, the new process may be what ends a refusal. */
+    boolean hasDecided(Instant now) {
+        Publication own = unit.publication();
+        List<Unit> others = overlaps || !unit.isReady()
+                ? List.of()
+                : units.named(unit.manifest().name()).stream()
+                        .filter(copy -> copy != unit && !units.isUndefined(copy))
+                        .toList();
+        List<Publication> ofOthers =
+                others.stream().filter(Unit::isReady).map(Unit::publication).toList();
+        boolean isLast =
+                !others.isEmpty() && own.isOffered() && ofOthers.stream().noneMatch(Publication::isOffered);
+        Optional<Publication> pending = Stream.concat(
+                        Stream.of(own), ofOthers.stream().filter(each -> isLast))
+                .filter(Publication::isPending)
+                .findFirst();
+        if (pending.isPresent()) {
+            objection = Optional.of(pending.get().text() + " gave no confirmation within "
+                    + Values.text(REGISTRY_TIMEOUT) + ", so callers would not learn of a change");
+            return now.isAfter(deadline);
+        }
+        if (!check.isDone()) {
+            return false;
+        }
+        objection = check.join()
+                .or(() -> Optional.of(own.text()).filter(text -> own.isRefused() && !overlaps))
+                .or(() -> Optional.of("no other copy would serve: they are not ready, drained or in maintenance")
+                        .filter(text -> isLast));
+        return true;
+    }
+
+    Optional<String> objection() {
+        return objection;
+    }
+}

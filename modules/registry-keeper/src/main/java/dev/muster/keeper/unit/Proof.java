@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.unit;
+
+import java.time.Instant;
+
+/**
+ * Whether a process has passed a probe that began after a certain moment. A hanging process still counts as ready until several probes
+ * have timed out. No I/O; not thread-safe.
+ */
+final class Proof {
+    private Instant wanted = Instant.MIN;
+    private Instant given = Instant.MIN;
+
+    /** Asks for a probe if there is none yet. */
+    boolean existsSince(Instant moment) {
+        wanted = moment;
+        return !isWanted();
+    }
+
+    boolean isWanted() {
+        return given.isBefore(wanted);
+    }
+
+    void passed(Instant begunAt) {
+        given = begunAt;
+    }
+}
