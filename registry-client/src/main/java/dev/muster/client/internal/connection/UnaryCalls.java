@@ -212,6 +212,7 @@ public final class UnaryCalls {
         return hedge(plan, operation, this::reconnection);
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
     private <R> CompletableFuture<R> hedge(
             HedgedCall.Plan plan,
             Function<Node, CompletableFuture<R>> operation,
