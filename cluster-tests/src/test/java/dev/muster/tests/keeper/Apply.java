@@ -15,7 +15,7 @@ import java.util.Map;
 
 /** A running {@code muster keeper apply}, as the control socket shows it. Immutable. */
 record Apply(KeeperHost host, String id) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration STEP_POLL = Duration.ofMillis(10);
 
