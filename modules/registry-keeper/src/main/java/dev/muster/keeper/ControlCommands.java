@@ -98,8 +98,8 @@ final class ControlCommands {
             case "shutdown" -> onLoop(rollouts::shutDown);
             default ->
                 throw new IllegalArgumentException(
-                        "do: " + command
-                                + " (expected: ps, start, stop, restart, pause, resume, reset-memory, reload, log, incidents, incident, apply, replace, progress, cancel, shutdown)");
+                        "do: " + command + " (expected: ps, start, stop, restart, pause, resume, reset-memory, "
+                                + "reload, log, incidents, incident, apply, replace, progress, cancel, " + "shutdown)");
         };
     }
 

@@ -223,7 +223,8 @@ final class RolloutCommands {
         operations.cancel();
         return message(
                 wasBusy
-                        ? "the running command changes no further unit; the present one returns to its former manifest, unless its new process has taken over"
+                        ? "the running command changes no further unit; the present one returns to "
+                                + "its former manifest, unless its new process has taken over"
                         : "no deployment is running");
     }
 

@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * forms that no pattern can recognize. The values of unknown keys are replaced, too. Pure functions.
  */
 final class ManifestRedaction {
-    private static final Pattern PLAIN = Pattern.compile("kind|folder|after|start|drain|grace|pid-file"
-            + "|(restart|memory|routes|register\\.endpoints)\\..+"
-            + "|register\\.(service|id|namespace|zone|version|weight)"
-            + "|(ready|alive)\\.(tcp|grpc|every|timeout|failures)"
-            + "|environment\\.(MUSTER_\\w+|JAVA_HOME|LANG|LC_\\w+|TZ|PATH)");
-    private static final Pattern COMMAND = Pattern.compile("argv|stop|reload|check|(ready|alive)\\.exec");
+    private static final Pattern PLAIN = Pattern.compile(
+            "kind|folder|after|start|drain|grace|pid-file" + "|trial|copies|overlap|user|environment-file"
+                    + "|(restart|memory|routes|register\\.endpoints)\\..+"
+                    + "|register\\.(service|id|namespace|zone|version|weight)"
+                    + "|(ready|alive)\\.(tcp|grpc|every|timeout|failures)"
+                    + "|environment\\.(MUSTER_\\w+|JAVA_HOME|LANG|LC_\\w+|TZ|PATH)");
+    private static final Pattern COMMAND = Pattern.compile("argv|before|stop|reload|check|(ready|alive)\\.exec");
     private static final Pattern URL = Pattern.compile("(ready|alive)\\.http");
     private static final Pattern JAVA_OPTIONS = Pattern.compile("environment\\.\\w*JAVA\\w*_OPT(ION)?S");
 

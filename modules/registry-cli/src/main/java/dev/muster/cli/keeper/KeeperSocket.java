@@ -63,8 +63,8 @@ final class KeeperSocket {
             throw new CliException(
                     ExitCode.REFUSED,
                     problem.startsWith("do: ")
-                            ? "the running keeper is older than this command; restart the keeper, which leaves its units running ("
-                                    + problem + ")"
+                            ? "the running keeper is older than this command; restart the keeper, which"
+                                    + " leaves its units running (" + problem + ")"
                             : problem);
         }
         return answer;

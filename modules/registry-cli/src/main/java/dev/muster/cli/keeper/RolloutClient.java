@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 final class RolloutClient {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration SHUTDOWN_MARGIN = Duration.ofSeconds(15);
-    private static final String STALLED =
-            "the registry or a proxy does not confirm a switch, so no process is stopped. The keeper goes on when it gets an answer, or after 'muster keeper apply --force'";
+    private static final String STALLED = "the registry or a proxy does not confirm a switch, so no process is "
+            + "stopped. The keeper goes on when it gets an answer, or after 'muster " + "keeper apply --force'";
     private static final Columns<JsonObject> COLUMNS = Columns.<JsonObject>none()
             .text("UNIT", change -> UnitView.text(change, "unit"))
             .text("ACTION", change -> UnitView.text(change, "action"));
@@ -99,8 +99,8 @@ final class RolloutClient {
                 case "failed" -> throw failure(progress);
                 case "stalled" -> throw new CliException(ExitCode.ERROR, "the outcome is not known yet: " + STALLED);
                 default ->
-                    pause(
-                            "interrupted; the keeper continues the deployment. See 'muster keeper ps' and 'muster keeper cancel'");
+                    pause("interrupted; the keeper continues the deployment. See 'muster keeper ps'"
+                            + " and 'muster keeper cancel'");
             }
         }
     }

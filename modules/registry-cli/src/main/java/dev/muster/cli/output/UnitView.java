@@ -55,7 +55,8 @@ public final class UnitView {
                                 ? "its command before is running"
                                 : "",
                         text(unit, "withheld").equals("true")
-                                ? "its last deployment was not completed, so it keeps its former manifest; see 'muster keeper apply'"
+                                ? "its last deployment was not completed, so it keeps its former manifest; "
+                                        + "see 'muster keeper apply'"
                                 : "",
                         text(unit, "undefined").equals("true")
                                 ? "no valid manifest defines it any more; see 'muster keeper apply --prune'"

@@ -71,7 +71,9 @@ public final class HostUnits implements AutoCloseable {
             } else if (!invalid.containsKey(last.name())) {
                 invalid.put(
                         name,
-                        "its manifest is missing, so its running process is not supervised (restore the manifest and run 'muster keeper apply', or remove the unit with --prune)");
+                        "its manifest is missing, so its running process is not supervised "
+                                + "(restore the manifest and run 'muster keeper apply', or remove the unit "
+                                + "with --prune)");
             }
         }
         invalid.forEach((unit, problems) -> LOG.error("the keeper does not supervise {}:\n{}", unit, problems));

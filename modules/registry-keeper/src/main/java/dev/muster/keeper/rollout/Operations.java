@@ -77,7 +77,8 @@ public final class Operations {
     public void checkMayStart() {
         if (isShutDown()) {
             throw new IllegalArgumentException(
-                    "the keeper has shut down its units and starts none (expected: a restart of the keeper, which starts them)");
+                    "the keeper has shut down its units and starts none (expected: a restart "
+                            + "of the keeper, which starts them)");
         }
     }
 

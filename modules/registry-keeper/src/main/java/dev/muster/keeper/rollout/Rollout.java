@@ -15,12 +15,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +30,8 @@ public final class Rollout {
     private static final Logger LOG = LoggerFactory.getLogger(Rollout.class);
 
     private static final Duration STALL = Duration.ofSeconds(30);
+    private static final String UNTOUCHED =
+            "; the process is untouched. See 'muster keeper ps'; --force goes on and " + "accepts failed calls";
     private static final int MAX_LINES = 10_000;
 
     /** How far a rollout is. */
@@ -49,14 +47,10 @@ public final class Rollout {
     private final Deque<PlannedChange> remaining;
     private final List<String> lines = new ArrayList<>();
 
-    /** The manifests whose command {@code before} has succeeded for one copy. */
-    private final Set<String> prepared = new HashSet<>();
-
     /** The units that were removed to make room for the next change. They return if that fails. */
     private final List<Manifest> displaced = new ArrayList<>();
 
-    /** The units that this rollout has given a new process, with the number of its start. */
-    private final Map<Unit, Long> deployed = new LinkedHashMap<>();
+    private final DeployedUnits deployed = new DeployedUnits();
 
     private Optional<String> setback = Optional.empty();
     private Optional<StopGuard> guard = Optional.empty();
@@ -253,9 +247,7 @@ public final class Rollout {
                 .deploy(
                         manifest,
                         new DeploymentOptions(
-                                isForced,
-                                prepared.contains(manifest.name()) || (isNew && hasRunningCopy(manifest)),
-                                isNew));
+                                isForced, deployed.hasCopyOf(manifest) || (isNew && hasRunningCopy(manifest)), isNew));
         changing = Optional.of(unit);
         return hasFinished(unit);
     }
@@ -292,9 +284,7 @@ public final class Rollout {
     }
 
     private boolean haveLasted(Instant now) {
-        Optional<Unit> unready = deployed.keySet().stream()
-                .filter(unit -> unit.isWanted() && !unit.isReady())
-                .findFirst();
+        Optional<Unit> unready = deployed.firstUnready();
         Optional<String> reason = setback.or(() -> unready.filter(
                         unit -> now.isAfter(since.plus(unit.manifest().start())))
                 .map(unit -> "the new process of " + unit.unit() + " has not stayed ready"));
@@ -312,21 +302,12 @@ public final class Rollout {
         StopGuard present = guard.orElseGet(() -> new StopGuard(units, unit, next, now));
         guard = Optional.of(present);
         return present.hasDecided(now)
-                && present.objection()
-                        .map(
-                                text -> fail(
-                                        text
-                                                + "; the process is untouched. See 'muster keeper ps'; --force goes on and accepts failed calls"))
-                        .orElse(true);
+                && present.objection().map(text -> fail(text + UNTOUCHED)).orElse(true);
     }
 
-    /** A version that fails after its trial must not reach the remaining copies. Stays with the first such unit. */
     private void watchDeployed() {
         if (setback.isEmpty() && !isCancelled) {
-            setback = deployed.entrySet().stream()
-                    .filter(unit -> unit.getKey().isWanted() && unit.getKey().wantedStart() != unit.getValue())
-                    .findFirst()
-                    .map(unit -> "the new process of " + unit.getKey().unit() + " has not lasted");
+            setback = deployed.setback();
             setback.ifPresent(
                     reason -> changing.flatMap(Unit::deployer).ifPresent(deployer -> deployer.cancel(reason)));
         }
@@ -347,8 +328,7 @@ public final class Rollout {
         }
         say(deployer.progress());
         if (deployer.hasSucceeded()) {
-            prepared.add(unit.manifest().name());
-            deployed.put(unit, unit.wantedStart());
+            deployed.add(unit);
         }
         return deployer.hasSucceeded();
     }

@@ -254,8 +254,17 @@ final class UnitProcesses {
             }
             all().stream()
                     .filter(process -> process.start() > running.old().start())
-                    .forEach(process -> process.retireWhenUnlisted(process.isStandby(), now));
+                    .forEach(process -> retireFailed(process, now));
             fail(reason);
+        }
+    }
+
+    /** If nothing else serves, the former manifest has to start soon, whatever the registry or a proxy says. */
+    private static void retireFailed(UnitProcess process, Instant now) {
+        if (process.isStandby()) {
+            process.retireWhenUnlisted(true, now);
+        } else {
+            process.retire(now);
         }
     }
 

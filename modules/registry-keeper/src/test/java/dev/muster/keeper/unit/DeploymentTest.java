@@ -191,6 +191,17 @@ final class DeploymentTest {
     }
 
     @Test
+    void formerManifestReturnsIfTheRegistryRefusesTheOnlyProcess() {
+        port = "80";
+        start();
+        deploy("v2");
+        host.run(5);
+        host.answer = new Publication(Publication.State.REFUSED_BY_REGISTRY, "not listed");
+        host.run(20);
+        assertOutcome("not listed; pid 3 (version v1) runs the former manifest again");
+    }
+
+    @Test
     void failedMigrationTouchesNoProcess() {
         port = "80";
         start();

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.keeper.rollout;
+
+import dev.muster.keeper.manifest.Manifest;
+import dev.muster.keeper.unit.Unit;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The units to which a rollout has given a new process. A version that fails after its trial must not reach the remaining copies. Confined
+ * to the keeper's event loop.
+ */
+final class DeployedUnits {
+    private final Map<Unit, Long> starts = new LinkedHashMap<>();
+
+    void add(Unit unit) {
+        starts.put(unit, unit.wantedStart());
+    }
+
+    /** Whether a copy of this manifest is among them. */
+    boolean hasCopyOf(Manifest manifest) {
+        return starts.keySet().stream().anyMatch(unit -> unit.manifest().name().equals(manifest.name()));
+    }
+
+    /** Names the first one whose new process has ended, unless an operator has stopped it. */
+    Optional<String> setback() {
+        return starts.entrySet().stream()
+                .filter(start -> start.getKey().isWanted() && start.getKey().wantedStart() != start.getValue())
+                .findFirst()
+                .map(start -> "the new process of " + start.getKey().unit() + " has not lasted");
+    }
+
+    Optional<Unit> firstUnready() {
+        return starts.keySet().stream()
+                .filter(unit -> unit.isWanted() && !unit.isReady())
+                .findFirst();
+    }
+
+    void clear() {
+        starts.clear();
+    }
+}
