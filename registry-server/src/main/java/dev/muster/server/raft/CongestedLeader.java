@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a leader yields because its links are so full that it cannot confirm reads and renewals in time. Only
- * a trial shows whether another node has better links, so there is one: a leader that was elected during {@link
- * Congestion} stays. Confined to one thread.
+ * Decides whether a leader yields because its links are so full that it cannot confirm reads and renewals in time. It
+ * needs an offer of {@link BetterLinks}, and a leader that was elected during {@link Congestion} stays.
+ * Confined to one thread.
  */
 final class CongestedLeader {
-    /** After a trial, the next one needs this time without congestion. */
+    /** After an election, the next one needs this time without congestion. */
     static final Duration CALM = Duration.ofMinutes(10);
 
     private final String self;
@@ -55,17 +55,28 @@ final class CongestedLeader {
         if (stays) {
             staysUntil = now + CALM.toNanos();
         }
-        if (hasReported || unconfirmedNanos.getAsLong() <= limit.toNanos()) {
+        if (unconfirmedNanos.getAsLong() <= limit.toNanos()) {
+            return false;
+        }
+
+        List<Follower> followers = others.get();
+        boolean yields = !stays
+                && congestion.betterLinks().areOffered()
+                && followers.stream().filter(Follower::answers).count() > (followers.size() + 1) / 2;
+        if (hasReported && !yields) {
             return false;
         }
         hasReported = true;
-        List<Follower> followers = others.get();
-        boolean yields = !stays && followers.stream().filter(Follower::answers).count() > (followers.size() + 1) / 2;
+        if (yields) {
+            staysUntil = now + CALM.toNanos();
+        }
         reports.accept(
                 yields
                         ? "LEADER_YIELDS: " + describe(followers)
                         : "LEADER_STALLED: " + describe(followers) + "; the leader stays for now, because "
-                                + (stays ? "an election has not helped" : "the other members form no majority"));
+                                + (stays
+                                        ? "an election has not helped"
+                                        : "no majority of the others has better links"));
         return yields;
     }
 

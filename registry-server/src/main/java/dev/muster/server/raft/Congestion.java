@@ -29,6 +29,7 @@ final class Congestion {
 
     private final long lateNanos;
     private final LongSupplier nanos;
+    private final BetterLinks betterLinks;
     private long lastEvidence;
     private long nextHalving;
     private long nextNotice;
@@ -38,6 +39,7 @@ final class Congestion {
     Congestion(Duration electionTimeout, LongSupplier nanos) {
         this.lateNanos = Math.max(SHORTEST_DELAY.toNanos(), electionTimeout.toNanos() / 5 * 3);
         this.nanos = nanos;
+        this.betterLinks = new BetterLinks(electionTimeout, nanos);
         this.nextNotice = nanos.getAsLong();
     }
 
@@ -94,6 +96,10 @@ final class Congestion {
         isNoticeDue = false;
         nextNotice = now + NOTICE_INTERVAL.toNanos();
         return true;
+    }
+
+    BetterLinks betterLinks() {
+        return betterLinks;
     }
 
     boolean isPresent() {

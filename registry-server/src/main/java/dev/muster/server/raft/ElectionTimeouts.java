@@ -89,6 +89,11 @@ final class ElectionTimeouts {
         return configuredMax.multipliedBy(currentFactor());
     }
 
+    /** The silence after which a follower gives up its leader. Congestion does not count if it is only that of the leader. */
+    Duration patienceWithLeader() {
+        return congestion.betterLinks().areOwn() ? configuredMax.multipliedBy(factor) : max();
+    }
+
     /** Whether the timeouts are longer than configured. */
     boolean areLonger() {
         return currentFactor() > 1;
@@ -107,7 +112,9 @@ final class ElectionTimeouts {
      * before the congestion, with the configured timeout.
      */
     boolean awaitsSlowLeader(long silenceNanos) {
-        return congestion.isPresent() && silenceNanos > 0 && silenceNanos < max().toNanos();
+        return congestion.isPresent()
+                && silenceNanos > 0
+                && silenceNanos < patienceWithLeader().toNanos();
     }
 
     /**

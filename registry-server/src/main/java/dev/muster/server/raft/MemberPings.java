@@ -123,6 +123,11 @@ final class MemberPings implements AutoCloseable {
         tellAll(PingTopic.CONGESTION, new byte[0], CONGESTION_TIMEOUT);
     }
 
+    /** See {@link BetterLinks}. */
+    void offerBetterLinks() {
+        tellAll(PingTopic.CONGESTION, new byte[] {1}, CONGESTION_TIMEOUT);
+    }
+
     void tellAll(PortComplaint complaint) {
         tellAll(PingTopic.PORT_COMPLAINT, complaint.toByteArray(), COMPLAINT_TIMEOUT);
     }

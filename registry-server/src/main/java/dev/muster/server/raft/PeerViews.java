@@ -28,7 +28,11 @@ record PeerViews(
     void serve(SilentLeader silence, Congestion congestion, ReplicaListener listener) {
         port.answerPings(PingTopic.VIEW, content -> own(silence).toByteArray());
         port.answerPings(PingTopic.CONGESTION, content -> {
-            congestion.onNotice();
+            if (content.length == 0) {
+                congestion.onNotice();
+            } else {
+                congestion.betterLinks().onOffer();
+            }
             return new byte[0];
         });
         port.answerPings(PingTopic.PORT_COMPLAINT, content -> {

@@ -562,15 +562,26 @@ public final class RaftReplica implements Replica {
     /** Returns whether the next check has to follow soon. */
     private boolean check() throws IOException {
         leadership.detectLostLeader();
-        if (electionTimeouts.congestion().check(division.getInfo().getLeaderId() != null)) {
-            pings.tellOfCongestion();
-        }
+        checkCongestion(electionTimeouts.congestion());
         boolean isLeaderInDoubt = watchdog.checkLeader();
         checkCommits();
         raiseMark();
         return isLeaderInDoubt
                 || !commits.stall().waited().isZero()
                 || durableMark.index() < log().getLastCommittedIndex();
+    }
+
+    private void checkCongestion(Congestion congestion) {
+        if (congestion.check(division.getInfo().getLeaderId() != null)) {
+            pings.tellOfCongestion();
+        }
+        String leader = leadership.current().leader();
+        if (congestion.isPresent() && division.getInfo().isFollower() && !leader.isEmpty()) {
+            List<Peer> followers = members.others().stream()
+                    .filter(peer -> !peer.node().equals(leader))
+                    .toList();
+            congestion.betterLinks().survey(followers, pings::large, pings::offerBetterLinks);
+        }
     }
 
     private void checkCommits() {

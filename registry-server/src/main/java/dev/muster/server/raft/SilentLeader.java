@@ -216,7 +216,7 @@ final class SilentLeader {
             if (others.stream().anyMatch(peer -> isLeader(peer) && isWithoutLeader(peer))) {
                 return Optional.of(Reason.STEPPED_DOWN);
             }
-            if (contact.silenceNanos() >= timeouts.max().toNanos()) {
+            if (contact.silenceNanos() >= timeouts.patienceWithLeader().toNanos()) {
                 return Optional.of(Reason.TIMEOUT);
             }
             return handshakes.allHaveFailed()

@@ -7,6 +7,7 @@ import dev.muster.server.replica.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class CongestedLeaderTest {
@@ -14,6 +15,7 @@ final class CongestedLeaderTest {
 
     private long nanos;
     private boolean thirdAnswers = true;
+    private boolean isOffered = true;
     private final List<String> reports = new ArrayList<>();
     private final Congestion congestion = new Congestion(LIMIT.dividedBy(2), () -> nanos);
     private final CongestedLeader leader = new CongestedLeader("n1", LIMIT, congestion, () -> nanos, reports::add);
@@ -49,7 +51,26 @@ final class CongestedLeaderTest {
         congestion.onNotice();
 
         assertThat(yieldsAt(LIMIT.plusNanos(1))).isFalse();
-        assertThat(reports).singleElement().asString().endsWith("form no majority");
+        assertThat(reports).singleElement().asString().endsWith("has better links");
+    }
+
+    @Test
+    void aLeaderStaysUntilAFollowerHasMeasuredQuickLinks() {
+        isOffered = false;
+        calm(LIMIT);
+        congestion.onNotice();
+        BetterLinks follower = new BetterLinks(LIMIT.dividedBy(2), () -> nanos);
+        for (int millis : new int[] {200, 20}) {
+            CompletableFuture<Void> ping = new CompletableFuture<>();
+            follower.survey(
+                    List.of(new Peer("n3", "c", "host3:7441", "")), peer -> ping, congestion.betterLinks()::onOffer);
+            nanos += Duration.ofMillis(millis).toNanos();
+            ping.complete(null);
+            assertThat(yieldsAt(LIMIT.plusNanos(1)))
+                    .isEqualTo(follower.areOwn())
+                    .isEqualTo(millis == 20);
+            nanos += BetterLinks.INTERVAL.toNanos();
+        }
     }
 
     private void calm(Duration time) {
@@ -61,6 +82,9 @@ final class CongestedLeaderTest {
     }
 
     private boolean yieldsAt(Duration unconfirmed) {
+        if (isOffered) {
+            congestion.betterLinks().onOffer();
+        }
         return leader.check(
                 unconfirmed::toNanos,
                 () -> List.of(

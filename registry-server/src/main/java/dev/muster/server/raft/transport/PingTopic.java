@@ -11,7 +11,7 @@ public enum PingTopic {
     VIEW("view"),
     /** Tells a {@code PortComplaint}. */
     PORT_COMPLAINT("port"),
-    /** Tells that messages of the leader arrive slowly. */
+    /** Tells that messages of the leader arrive slowly. With a content, the sender has better links. */
     CONGESTION("congestion"),
     /** Has padding that needs packets of the full size. */
     LARGE("large");
