@@ -63,6 +63,7 @@ public final class ManifestParser {
                         "environment file",
                         bytes -> !EnvironmentFile.parse(TextFile.decode(bytes)).isEmpty())
                 .upTo(Parser.YAML_BYTES)
+                .refusingWith(UnreadableFileException.class)
                 .refusingWith(IOException.class)
                 .samples("# note\nexport A=b \\\n c # note\r\nB=\"c\\n\nd\"\nC='it'\\''s'\n");
     }
