@@ -127,8 +127,8 @@ public final class Limits {
 
     public static final int MAX_KEYSPACES = 1_000;
 
-    /** Minimum width of a keyspace's numbers in bits. */
-    public static final int MIN_KEY_BITS = 32;
+    /** Minimum width of a keyspace's numbers in bits, which fits a signed integer. Below feature level 6 it is 32. */
+    public static final int MIN_KEY_BITS = 31;
 
     /** Maximum width of a keyspace's numbers in bits. */
     public static final int MAX_KEY_BITS = 128;
@@ -138,6 +138,18 @@ public final class Limits {
 
     /** Maximum size of a key set. */
     public static final int MAX_KEYSET_SIZE = 1_048_576;
+
+    /** Maximum size of a key set for a reserve. Released clients read the size in an event as an int. */
+    public static final int MAX_RESERVE_SET_SIZE = 1 << 30;
+
+    /** Maximum rate of a keyspace, in numbers a second. */
+    public static final long MAX_KEY_RATE = 1_000_000_000;
+
+    /** Maximum burst of a keyspace, and maximum reserve of a caller. */
+    public static final long MAX_KEY_BURST = 1_000_000_000_000_000L;
+
+    /** Maximum number of shares of a range. */
+    public static final int MAX_KEY_SHARES = 1_024;
 
     /**
      * Maximum number of key sets that one session holds in one keyspace. When it takes another one, the oldest counts
@@ -151,7 +163,7 @@ public final class Limits {
     /** Maximum number of ranges in the ledger of a keyspace, without the held ones. Older ranges are summarised. */
     public static final int MAX_LEDGER_RANGES = 1_024;
 
-    /** Maximum number of numbers that an operator can skip when a keyspace resumes after a restore. */
+    /** Maximum number of numbers that an operator can skip when a keyspace resumes, below feature level 6. */
     public static final long MAX_SKIPPED_KEYS = 1_000_000_000_000_000L;
 
     /** Maximum number of services that one watch stream follows. */

@@ -8,8 +8,8 @@ import dev.muster.core.hash.Fingerprint;
  * RegistryState#usedBytes}, an estimate that is equal on all nodes. The core never reads the size of a heap. Immutable.
  *
  * <p>Above the quota is a reserve of an eighth of it, see {@code QuotaGate}. Events and tombstones do not count as use, because a removal
- * would otherwise free nothing. They are forgotten earlier instead, as are the results of automatic keys. So the whole
- * state takes less than 1.3 times the quota, plus the stored results of writes that are always admitted. Only their
+ * would otherwise free nothing. They are forgotten earlier instead, as are the results of automatic keys and
+ * settled ranges. So the whole state takes less than 1.3 times the quota, plus the stored results of writes that are always admitted. Only their
  * number is bounded.
  *
  * @param bytes the quota; 0 for none
@@ -33,6 +33,7 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
     private static final int RESERVE_DIVISOR = 8;
     private static final int HISTORY_DIVISOR = 16;
     private static final int AUTOMATIC_RESULTS_DIVISOR = 32;
+    private static final int LEDGER_DIVISOR = 64;
 
     /** Returns the quota that an operator sets while the state uses {@code usedBytes}. */
     public static Quota ofOperator(long bytes, long usedBytes) {
@@ -79,6 +80,11 @@ public record Quota(long bytes, long reserveFrom, boolean byOperator) {
     /** How much the tombstones may take: a fixed share, and the part of the quota that is not used. */
     public long tombstoneBytes(long usedBytes) {
         return isNone() ? Long.MAX_VALUE : bytes / HISTORY_DIVISOR + Math.max(0, bytes - usedBytes);
+    }
+
+    /** How much the settled ranges of keyspaces may take: a fixed share, and what data and tombstones leave. */
+    public long ledgerBytes(long usedBytes, long tombstoneBytes) {
+        return isNone() ? Long.MAX_VALUE : bytes / LEDGER_DIVISOR + Math.max(0, bytes - usedBytes - tombstoneBytes);
     }
 
     long fingerprint() {

@@ -192,14 +192,16 @@ public final class RegistryState {
     }
 
     /**
-     * The heap that counts against the {@link Quota}: all but events, tombstones and the results of automatic keys. An
-     * estimate that is equal on all nodes.
+     * The heap that counts against the {@link Quota}: all but events, tombstones, the results of automatic keys, and
+     * the history of keyspaces. An estimate that is equal on all nodes.
      */
     public long usedBytes() {
-        return usedBytes(catalog, leases, sessions, keyspaces, pairs, access, results, locks, maintenance);
+        return usedBytes(
+                featureLevel(), catalog, leases, sessions, keyspaces, pairs, access, results, locks, maintenance);
     }
 
     public static long usedBytes(
+            int featureLevel,
             Catalog catalog,
             Leases leases,
             Sessions sessions,
@@ -212,7 +214,7 @@ public final class RegistryState {
         return catalog.heapBytes()
                 + leases.heapBytes()
                 + sessions.heapBytes()
-                + keyspaces.heapBytes()
+                + keyspaces.usedBytes(featureLevel)
                 + pairs.heapBytes()
                 + access.heapBytes()
                 + results.heapBytes()
@@ -222,7 +224,12 @@ public final class RegistryState {
 
     /** An upper bound for the heap of the whole state. */
     public long estimatedBytes() {
-        return FIXED_BYTES + usedBytes() + catalog.tombstoneBytes() + events.heapBytes() + automaticResults.heapBytes();
+        return FIXED_BYTES
+                + usedBytes()
+                + catalog.tombstoneBytes()
+                + events.heapBytes()
+                + automaticResults.heapBytes()
+                + keyspaces.historyBytes(featureLevel());
     }
 
     /** The hash chain over all commands and their results, including rejected commands. */
@@ -244,7 +251,7 @@ public final class RegistryState {
      */
     public long contentHash() {
         long base = baseHash();
-        long withKeyspaces = keyspaces.size() == 0 ? base : Fingerprint.mix(base, keyspaces.fingerprint());
+        long withKeyspaces = keyspaces.isEmpty() ? base : Fingerprint.mix(base, keyspaces.fingerprint());
         long withPairs = pairs.size() == 0 ? withKeyspaces : Fingerprint.mix(withKeyspaces, pairs.fingerprint());
         long withAccess = access.isEmpty() ? withPairs : Fingerprint.mix(withPairs, access.fingerprint());
         long withResults = results.size() == 0 ? withAccess : Fingerprint.mix(withAccess, results.fingerprint());

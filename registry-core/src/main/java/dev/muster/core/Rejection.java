@@ -51,6 +51,15 @@ public final class Rejection extends RuntimeException {
                 Error.newBuilder().setReason(reason).setMessage(message).build());
     }
 
+    /** A limit that the same request passes after this time. */
+    public static Rejection retryLater(String message, int millis) {
+        return new Rejection(Error.newBuilder()
+                .setReason(Reason.REASON_LIMIT)
+                .setMessage(message)
+                .setRetryAfterMillis(millis)
+                .build());
+    }
+
     /** A field has an invalid value. */
     public static Rejection invalid(String field, Object value, String expected) {
         return of(Reason.REASON_INVALID, field + ": " + format(value) + " (expected: " + expected + ")");

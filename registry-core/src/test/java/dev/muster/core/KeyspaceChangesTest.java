@@ -7,6 +7,7 @@ import dev.muster.core.apply.Outcome;
 import dev.muster.core.apply.Registry;
 import dev.muster.core.keyspace.KeyRange;
 import dev.muster.core.keyspace.Keyspace;
+import dev.muster.core.keyspace.KeyspaceMessages;
 import dev.muster.core.keyspace.Uint128;
 import dev.muster.internal.v1.Command;
 import dev.muster.v1.CreateKeyspaceRequest;
@@ -107,8 +108,8 @@ final class KeyspaceChangesTest {
             Number last = next(name, 2, 0, 0).getNextKeySet().getKeys().getLast();
             assertThat(last.getLow()).as("width %s", width).isEqualTo(highest.low());
             assertThat(next(name, 1, 0, 0).getError().getReason()).isEqualTo(Reason.REASON_EXHAUSTED);
-            assertThat(Objects.requireNonNull(state.keyspaces().get(name))
-                            .toProto(state.epochId())
+            assertThat(KeyspaceMessages.of(
+                                    Objects.requireNonNull(state.keyspaces().get(name)), state.epochId(), 0)
                             .hasNext())
                     .isFalse();
             RegistryInvariants.check(state);
@@ -119,8 +120,8 @@ final class KeyspaceChangesTest {
     void refusalsNameTheField() {
         assertThat(refusal(CreateKeyspaceRequest.newBuilder().setName("No")))
                 .startsWith("name: \"No\" (expected: 1 to 128 of a-z");
-        assertThat(refusal(CreateKeyspaceRequest.newBuilder().setName("a").setWidth(31)))
-                .isEqualTo("width: 31 (expected: 32 to 128 bits, or 0 for 63)");
+        assertThat(refusal(CreateKeyspaceRequest.newBuilder().setName("a").setWidth(30)))
+                .isEqualTo("width: 30 (expected: 31 to 128 bits, or 0 for 63)");
         assertThat(refusal(CreateKeyspaceRequest.newBuilder()
                         .setName("a")
                         .setWidth(32)

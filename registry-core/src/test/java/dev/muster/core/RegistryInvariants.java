@@ -238,6 +238,7 @@ public final class RegistryInvariants {
             checkKeyspace(keyspace);
             size++;
         }
+        state.keyspaces().retired().forEach(this::checkKeyspace);
         requireEqual(state.keyspaces().size(), size, "keyspaces");
         require(size <= Limits.MAX_KEYSPACES, "keyspaces are bounded", size);
     }
@@ -410,7 +411,10 @@ public final class RegistryInvariants {
     }
 
     private Keyspaces rebuiltKeyspaces() {
-        Keyspaces keyspaces = Keyspaces.empty();
+        Keyspaces keyspaces = Keyspaces.empty().closingNewOnes(state.keyspaces().closesNewOnes());
+        for (Keyspace retired : reversed(state.keyspaces().retired())) {
+            keyspaces = keyspaces.with(retired);
+        }
         for (Keyspace keyspace : reversed(state.keyspaces().all())) {
             Keyspace copy = Keyspace.stored(
                     keyspace.spec(), keyspace.epochId(), keyspace.highWaterMark(), keyspace.summarised());

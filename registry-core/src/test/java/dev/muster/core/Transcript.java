@@ -141,6 +141,7 @@ final class Transcript {
                 responseRevision(result.getNextKeySet().getHeader()) + ", numbers "
                         + range(result.getNextKeySet().getKeys());
             case RETURN_KEYS -> responseRevision(result.getReturnKeys().getHeader());
+            case CHANGE_KEYSPACE -> responseRevision(result.getChangeKeyspace().getHeader());
             case RESUME_KEYSPACE -> responseRevision(result.getResumeKeyspace().getHeader());
             case CLOSE_SESSION -> responseRevision(result.getCloseSession().getHeader());
             case APPEND_EVENT ->

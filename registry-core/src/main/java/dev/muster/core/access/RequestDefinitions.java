@@ -10,6 +10,7 @@ import com.google.protobuf.Message;
 import dev.muster.core.catalog.InstanceReader;
 import dev.muster.core.catalog.InstanceValues;
 import dev.muster.core.name.ServiceName;
+import dev.muster.internal.v1.ChangeKeyspace;
 import dev.muster.internal.v1.FetchDigestsRequest;
 import dev.muster.internal.v1.FetchEventsRequest;
 import dev.muster.internal.v1.IdentifyRequest;
@@ -21,6 +22,8 @@ import dev.muster.internal.v1.ReportWatchedLocksRequest;
 import dev.muster.v1.AcknowledgeLossesRequest;
 import dev.muster.v1.AcquireLockRequest;
 import dev.muster.v1.AddMemberRequest;
+import dev.muster.v1.AdvanceKeyspaceRequest;
+import dev.muster.v1.AllowNewKeyspacesRequest;
 import dev.muster.v1.AppendEventRequest;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.Change;
@@ -61,6 +64,7 @@ import dev.muster.v1.ReleaseLockRequest;
 import dev.muster.v1.RemoveMemberRequest;
 import dev.muster.v1.RenewLockRequest;
 import dev.muster.v1.ResumeKeyspaceRequest;
+import dev.muster.v1.RetireKeyspaceRequest;
 import dev.muster.v1.ReturnKeysRequest;
 import dev.muster.v1.RevokeLeaseRequest;
 import dev.muster.v1.RevokeLockRequest;
@@ -73,6 +77,7 @@ import dev.muster.v1.SummarizeFleetRequest;
 import dev.muster.v1.TailEventsRequest;
 import dev.muster.v1.TakeSnapshotRequest;
 import dev.muster.v1.TransferLeadershipRequest;
+import dev.muster.v1.UpdateKeyspaceRequest;
 import dev.muster.v1.UpdateRequest;
 import dev.muster.v1.WatchRequest;
 import java.util.ArrayList;
@@ -171,6 +176,23 @@ public final class RequestDefinitions {
                     ResumeKeyspaceRequest.getDefaultInstance(),
                     Permission.PERMISSION_OPERATE,
                     request -> keyspace(request.getKeyspace())),
+            onLeader(
+                    AdvanceKeyspaceRequest.getDefaultInstance(),
+                    Permission.PERMISSION_OPERATE,
+                    request -> keyspace(request.getKeyspace())),
+            onLeader(
+                    UpdateKeyspaceRequest.getDefaultInstance(),
+                    Permission.PERMISSION_OPERATE,
+                    request -> keyspace(request.getKeyspace())),
+            onLeader(
+                    RetireKeyspaceRequest.getDefaultInstance(),
+                    Permission.PERMISSION_OPERATE,
+                    request -> keyspace(request.getKeyspace())),
+            onLeader(AllowNewKeyspacesRequest.getDefaultInstance(), Permission.PERMISSION_OPERATE),
+            onLeader(
+                    ChangeKeyspace.getDefaultInstance(),
+                    Permission.PERMISSION_OPERATE,
+                    RequestDefinitions::changedKeyspace),
             onAnyNode(ListKeyspacesRequest.getDefaultInstance(), Permission.PERMISSION_NUMBERS),
             onAnyNode(
                     LedgerRequest.getDefaultInstance(),
@@ -263,6 +285,15 @@ public final class RequestDefinitions {
 
     private static List<Resource> keyspace(String name) {
         return List.of(Resource.keyspace(name));
+    }
+
+    private static List<Resource> changedKeyspace(ChangeKeyspace change) {
+        return switch (change.getChangeCase()) {
+            case ADVANCE -> keyspace(change.getAdvance().getKeyspace());
+            case UPDATE -> keyspace(change.getUpdate().getKeyspace());
+            case RETIRE -> keyspace(change.getRetire().getKeyspace());
+            case ALLOW_NEW, CHANGE_NOT_SET -> List.of();
+        };
     }
 
     private static List<Resource> services(BatchRequest batch) {

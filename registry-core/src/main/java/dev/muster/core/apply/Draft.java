@@ -131,12 +131,17 @@ final class Draft {
     /** The use of the quota with the changes so far. */
     long usedBytes() {
         return RegistryState.usedBytes(
-                catalog, leases, sessions, keyspaces, pairs, access, results, locks, maintenance);
+                base.featureLevel(), catalog, leases, sessions, keyspaces, pairs, access, results, locks, maintenance);
     }
 
     /** The registry's clock after the stamp of this command was applied. */
     long clockMillis() {
         return clockMillis;
+    }
+
+    /** The leader's own clock, within the range of the registry's clock. It can go back. */
+    long stampMillis() {
+        return Math.max(0, Math.min(command.getStamp().getTimeMillis(), Limits.MAX_CLOCK_MILLIS));
     }
 
     /**
@@ -374,7 +379,10 @@ final class Draft {
                 .clockMillis(clockMillis)
                 .catalog(trimmed)
                 .leases(leases)
-                .keyspaces(keyspaces)
+                .keyspaces(
+                        rules.keyspaces().hasLifeCycle()
+                                ? keyspaces.summariseAbove(quota.ledgerBytes(usedBytes(), trimmed.tombstoneBytes()))
+                                : keyspaces)
                 .pairs(pairs)
                 .access(access)
                 .maintenance(maintenance)

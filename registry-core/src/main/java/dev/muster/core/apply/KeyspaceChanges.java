@@ -3,78 +3,71 @@ package dev.muster.core.apply;
 
 import dev.muster.core.Limits;
 import dev.muster.core.Rejection;
+import dev.muster.core.keyspace.Ceiling;
 import dev.muster.core.keyspace.KeyRange;
 import dev.muster.core.keyspace.Keyspace;
-import dev.muster.core.keyspace.KeyspaceSpec;
 import dev.muster.core.keyspace.Uint128;
 import dev.muster.core.session.Session;
-import dev.muster.core.validation.KeyspaceValidation;
-import dev.muster.internal.v1.Stamp;
-import dev.muster.v1.CreateKeyspaceRequest;
-import dev.muster.v1.CreateKeyspaceResponse;
 import dev.muster.v1.EventType;
 import dev.muster.v1.KeyStatus;
 import dev.muster.v1.NextKeySetRequest;
 import dev.muster.v1.NextKeySetResponse;
+import dev.muster.v1.Reason;
 import dev.muster.v1.Result;
-import dev.muster.v1.ResumeKeyspaceRequest;
-import dev.muster.v1.ResumeKeyspaceResponse;
 import dev.muster.v1.ReturnKeysRequest;
 import java.util.List;
 
-/**
- * Executes the operations on keyspaces: create, issue key sets, return keys, resume. Also settles the key sets of ended
- * sessions. Stateless.
- */
+/** Issues key sets, takes back unused numbers, and settles the key sets of ended sessions. Stateless. */
 final class KeyspaceChanges {
-    private KeyspaceChanges() {}
+    /** A reserve is at most one of this many parts of the available numbers. */
+    private static final int RESERVE_DIVISOR = 8;
 
-    /** Creates a keyspace. A repeated request for the same keyspace changes nothing. */
-    static CommandResult create(Draft draft, CreateKeyspaceRequest request) {
-        draft.rules().keyspaces().create(request);
-        KeyspaceSpec spec = KeyspaceValidation.spec(request);
-        Keyspace existing = draft.keyspaces.get(spec.name());
-        if (existing != null && !existing.spec().equals(spec)) {
-            throw Rejection.keyspaceConflict(existing.spec());
-        }
-        if (existing == null && draft.keyspaces.size() >= Limits.MAX_KEYSPACES) {
-            throw Rejection.limit("keyspaces", Limits.MAX_KEYSPACES, "use one that exists");
-        }
-        Keyspace keyspace =
-                existing == null ? Keyspace.create(spec, draft.base().epochId()) : existing;
-        if (existing == null) {
-            draft.keyspaces = draft.keyspaces.with(keyspace);
-            draft.emit(
-                            EventType.EVENT_TYPE_KEYSPACE_CREATED,
-                            "created with " + spec.width() + " bits, from " + spec.start() + " to " + spec.max())
-                    .setKeyspace(spec.name());
-        }
-        return CommandResult.of(Result.newBuilder()
-                .setCreateKeyspace(CreateKeyspaceResponse.newBuilder()
-                        .setHeader(draft.header())
-                        .setKeyspace(keyspace.toProto(draft.base().epochId())))
-                .build());
-    }
+    private KeyspaceChanges() {}
 
     /** Issues the next numbers. In a session, the session holds the key set. */
     static CommandResult next(Draft draft, NextKeySetRequest request) {
         draft.rules().keyspaces().next(request);
-        Keyspace keyspace = requireKeyspace(draft, request.getKeyspace());
-        Keyspace open = keyspace.recover(draft.base().epochId());
-        if (open == null) {
-            throw Rejection.keyspaceClosed(keyspace.spec().name());
+        Keyspace open = requireOpen(draft, request.getKeyspace());
+        NextKeySetResponse.Builder response =
+                NextKeySetResponse.newBuilder().setRate(open.spec().rate());
+        int size = grantedSize(open, request, draft.stampMillis());
+        if (size > 0) {
+            response.setKeys(issue(draft, open, size).keys());
         }
+        return CommandResult.of(Result.newBuilder()
+                .setNextKeySet(response.setHeader(draft.header()))
+                .build());
+    }
+
+    private static int grantedSize(Keyspace keyspace, NextKeySetRequest request, long nowMillis) {
+        String name = keyspace.spec().name();
         int size = request.getSize();
-        if (open.remaining().compareTo(Uint128.of(size)) < 0) {
-            throw Rejection.exhausted(keyspace.spec().name(), open.remaining(), size);
+        if (Uint128.of(size).isAbove(keyspace.remaining())) {
+            throw Rejection.exhausted(name, keyspace.remaining(), size);
         }
+        long available = keyspace.available(nowMillis);
+        Ceiling ceiling = keyspace.spec().ceiling();
+        if (ceiling != null && size > available) {
+            long wait = ceiling.reaches(keyspace.highWaterMark().plus(size)) - nowMillis;
+            throw Rejection.retryLater(
+                    "keyspace " + name + " has " + available + " numbers available now (asked for: " + size
+                            + "), because its rate is " + ceiling.rate() + " a second; try again in " + wait
+                            + " ms, or raise the rate with 'muster keys update'",
+                    (int) Math.min(wait, Integer.MAX_VALUE));
+        }
+        long reserve = request.getInReserve();
+        long fairShare = available / RESERVE_DIVISOR + reserve / RESERVE_DIVISOR;
+        return (int) Math.max(size, Math.min(request.getUpTo(), fairShare - reserve));
+    }
+
+    private static KeyRange issue(Draft draft, Keyspace open, int size) {
         Session session = draft.session();
         if (session != null && open.heldCount() >= Limits.MAX_HELD_KEYSETS) {
             throw Rejection.limit("held key sets", Limits.MAX_HELD_KEYSETS, "close sessions that are done");
         }
         KeyRange set = session == null
                 ? open.nextSet(
-                        size, KeyStatus.KEY_STATUS_ISSUED, 0, caller(draft), draft.nextRevision(), draft.clockMillis())
+                        size, KeyStatus.KEY_STATUS_ISSUED, 0, draft.actor(), draft.nextRevision(), draft.clockMillis())
                 : open.nextSet(
                         size,
                         KeyStatus.KEY_STATUS_HELD,
@@ -86,11 +79,7 @@ final class KeyspaceChanges {
         draft.keyspaces = draft.keyspaces.with(
                 settleOldest(issued, set.session(), draft.clockMillis()).summarise(Limits.MAX_LEDGER_RANGES));
         emit(draft, EventType.EVENT_TYPE_KEYSET_ISSUED, "issued to " + Rejection.quote(set.owner()), issued, set);
-        return CommandResult.of(Result.newBuilder()
-                .setNextKeySet(NextKeySetResponse.newBuilder()
-                        .setHeader(draft.header())
-                        .setKeys(set.keys()))
-                .build());
+        return set;
     }
 
     /**
@@ -145,35 +134,6 @@ final class KeyspaceChanges {
     }
 
     /**
-     * Opens a closed keyspace again, starting with the given number. The numbers before it are marked as lost, because
-     * nobody knows whether they were used.
-     */
-    static CommandResult resume(Draft draft, ResumeKeyspaceRequest request) {
-        draft.rules().keyspaces().resume(request);
-        Keyspace keyspace = requireKeyspace(draft, request.getKeyspace());
-        long epoch = draft.base().epochId();
-        if (keyspace.recover(epoch) != null) {
-            throw Rejection.keyspaceOpen(keyspace.spec().name());
-        }
-        Uint128 from = keyspace.withoutEpochField(Uint128.of(request.getFrom()));
-        Uint128 highest = keyspace.maxResumption(Limits.MAX_SKIPPED_KEYS);
-        if (from.compareTo(keyspace.highWaterMark()) < 0 || from.compareTo(highest) > 0) {
-            throw Rejection.invalid("from", from, keyspace.highWaterMark() + ", the high-water mark, to " + highest);
-        }
-        Keyspace resumed = keyspace.resume(epoch, from, caller(draft), draft.nextRevision(), draft.clockMillis());
-        draft.keyspaces = draft.keyspaces.with(resumed.summarise(Limits.MAX_LEDGER_RANGES));
-        draft.emit(
-                        EventType.EVENT_TYPE_KEYSPACE_RESUMED,
-                        "goes on with " + from + "; " + from.minus(keyspace.highWaterMark()) + " numbers are skipped")
-                .setKeyspace(keyspace.spec().name());
-        return CommandResult.of(Result.newBuilder()
-                .setResumeKeyspace(ResumeKeyspaceResponse.newBuilder()
-                        .setHeader(draft.header())
-                        .setKeyspace(resumed.toProto(epoch)))
-                .build());
-    }
-
-    /**
      * Marks the oldest key set of the session as issued if the session holds too many. A client that has taken that
      * many newer sets no longer uses the oldest one.
      */
@@ -189,17 +149,32 @@ final class KeyspaceChanges {
         return issued && set.session() == draft.command().getSession();
     }
 
-    private static Keyspace requireKeyspace(Draft draft, String name) {
+    /** Returns the keyspace as it continues in the present epoch. */
+    static Keyspace requireOpen(Draft draft, String name) {
+        Keyspace open = requireListed(draft, name).recover(draft.base().epochId());
+        if (open == null) {
+            throw Rejection.keyspaceClosed(name);
+        }
+        return open;
+    }
+
+    static Keyspace requireListed(Draft draft, String name) {
+        Keyspace keyspace = requireKeyspace(draft, name);
+        if (keyspace.spec().isRetired()) {
+            throw Rejection.of(
+                    Reason.REASON_CLOSED,
+                    "keyspace " + name
+                            + " is retired; use another name, or let an operator open it again with 'muster keys resume'");
+        }
+        return keyspace;
+    }
+
+    static Keyspace requireKeyspace(Draft draft, String name) {
         Keyspace keyspace = draft.keyspaces.get(name);
         if (keyspace == null) {
             throw Rejection.keyspaceNotFound(name);
         }
         return keyspace;
-    }
-
-    private static String caller(Draft draft) {
-        Stamp stamp = draft.command().getStamp();
-        return stamp.getPrincipal().isEmpty() ? stamp.getNode() : stamp.getPrincipal();
     }
 
     private static void emit(Draft draft, EventType type, String cause, Keyspace keyspace, KeyRange set) {

@@ -92,6 +92,7 @@ final class QuotaGate {
                     CLOSE_SESSION,
                     RETURN_KEYS,
                     RESUME_KEYSPACE,
+                    CHANGE_KEYSPACE,
                     KEEP_LOCK,
                     RELEASE_LOCK,
                     REVOKE_LOCK,

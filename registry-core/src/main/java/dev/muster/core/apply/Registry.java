@@ -127,10 +127,11 @@ public final class Registry {
             case BATCH -> CatalogChanges.batch(draft, command.getBatch());
             case GRANT_LEASE -> LeaseChanges.grant(draft, command.getGrantLease());
             case REVOKE_LEASE -> LeaseChanges.revoke(draft, command.getRevokeLease());
-            case CREATE_KEYSPACE -> KeyspaceChanges.create(draft, command.getCreateKeyspace());
+            case CREATE_KEYSPACE -> KeyspaceLifeCycle.create(draft, command.getCreateKeyspace());
             case NEXT_KEY_SET -> KeyspaceChanges.next(draft, command.getNextKeySet());
             case RETURN_KEYS -> KeyspaceChanges.returnKeys(draft, command.getReturnKeys());
-            case RESUME_KEYSPACE -> KeyspaceChanges.resume(draft, command.getResumeKeyspace());
+            case RESUME_KEYSPACE -> KeyspaceLifeCycle.resume(draft, command.getResumeKeyspace());
+            case CHANGE_KEYSPACE -> KeyspaceLifeCycle.change(draft, command.getChangeKeyspace());
             case OPEN_SESSION -> SessionChanges.open(draft, command.getOpenSession());
             case CLOSE_SESSION -> SessionChanges.close(draft);
             case CHANGE_ACCESS -> AccessChanges.change(draft, command.getChangeAccess());

@@ -55,6 +55,9 @@ final class Restoration {
             RestoredLocks.pause(draft, genesis.getLockPauseMillis());
         }
         KeyspaceChanges.allSessionsEnded(draft, "their session ended with its epoch");
+        if (draft.rules().keyspaces().hasLifeCycle()) {
+            RestoredKeyspaces.continueAll(draft, genesis.getEpochId());
+        }
     }
 
     /**

@@ -104,6 +104,7 @@ final class SessionGate {
             case CHANGE_ACCESS,
                     OPEN_SESSION,
                     RESUME_KEYSPACE,
+                    CHANGE_KEYSPACE,
                     ACQUIRE_LOCK,
                     KEEP_LOCK,
                     RELEASE_LOCK,

@@ -36,6 +36,11 @@ public final class Keyspace {
         return new Keyspace(spec, epochId, spec.start(), Ledger.EMPTY);
     }
 
+    /** Creates a narrow keyspace that is closed in the given epoch, because it belongs to another one. */
+    public static Keyspace createClosed(KeyspaceSpec spec, long epochId) {
+        return create(spec, ~epochId);
+    }
+
     /** Creates a stored keyspace. The caller adds the ranges of the ledger with {@link #with}. */
     public static Keyspace stored(KeyspaceSpec spec, long epochId, Uint128 next, NumberCounts summarised) {
         return new Keyspace(spec, epochId, next, Ledger.EMPTY.summarised(summarised));
@@ -47,7 +52,13 @@ public final class Keyspace {
 
     /** The heap that the keyspace takes: its definition, numbers and counts, the three maps of its ledger, and the ranges. */
     long heapBytes() {
-        return 400 + HeapBytes.MAP_ENTRY + HeapBytes.name(spec.name()) + 3 * HeapBytes.MAP + ledger.heapBytes();
+        int definition = spec.isExtended() ? 512 : 400;
+        return definition + HeapBytes.MAP_ENTRY + HeapBytes.name(spec.name()) + 3 * HeapBytes.MAP + ledger.heapBytes();
+    }
+
+    /** The part of {@link #heapBytes} that the settled ranges take. */
+    long settledBytes() {
+        return ledger.settledBytes();
     }
 
     /** The epoch in which the keyspace last issued numbers. */
@@ -66,6 +77,20 @@ public final class Keyspace {
     /** The number of numbers that can still be issued. */
     public Uint128 remaining() {
         return spec.max().plus(1).minus(next);
+    }
+
+    /** How many numbers can be issued at this time, up to {@link Long#MAX_VALUE}. */
+    public long available(long nowMillis) {
+        Ceiling ceiling = spec.ceiling();
+        Uint128 end = spec.max().plus(1);
+        return next.distanceTo(ceiling == null ? end : end.min(ceiling.at(nowMillis)));
+    }
+
+    /** The number with which a restore at this time continues; null without a rate, or beyond the maximum. */
+    public @Nullable Uint128 safePoint(long nowMillis) {
+        Ceiling ceiling = spec.ceiling();
+        Uint128 point = ceiling == null ? null : next.max(ceiling.safePoint(nowMillis));
+        return point == null || point.isAbove(spec.max()) ? null : point;
     }
 
     /** The number of issued numbers by status. */
@@ -136,10 +161,13 @@ public final class Keyspace {
      * <p>A restore starts a new epoch with an older state. Nobody knows which numbers were issued after that state, so
      * all of them count as used. With an epoch field, the numbers of the new epoch differ from all earlier ones, and
      * the keyspace continues without an intervention. Without one, or if both epochs have the same field, every number
-     * above the high-water mark may have been used, and the keyspace is closed until an operator resumes it. The
+     * above the high-water mark may have been used, and the keyspace is closed until {@link #resume}. The
      * high-water mark is never reset.
      */
     public @Nullable Keyspace recover(long currentEpochId) {
+        if (spec.isRetired()) {
+            return null;
+        }
         if (currentEpochId == epochId) {
             return this;
         }
@@ -164,8 +192,9 @@ public final class Keyspace {
      * are marked as lost.
      */
     public Keyspace resume(long currentEpochId, Uint128 from, String owner, long revision, long clockMillis) {
+        KeyspaceSpec open = spec.withRetired(false);
         if (from.equals(next)) {
-            return new Keyspace(spec, currentEpochId, from, ledger);
+            return new Keyspace(open, currentEpochId, from, ledger);
         }
         Uint128 last = from.minus(Uint128.of(1));
         KeyRange skipped = new KeyRange(
@@ -177,7 +206,41 @@ public final class Keyspace {
                 revision,
                 clockMillis,
                 clockMillis);
-        return new Keyspace(spec, currentEpochId, from, ledger.with(last, skipped));
+        return new Keyspace(open, currentEpochId, from, ledger.with(last, skipped));
+    }
+
+    public Keyspace withMax(Uint128 max) {
+        return new Keyspace(spec.withMax(max), epochId, next, ledger);
+    }
+
+    /** Adds or raises the rate. A burst of 0 means the default. */
+    public Keyspace withRate(long rate, long burst, long nowMillis) {
+        long room = burst == 0
+                ? Ceiling.defaultBurst(rate, next.distanceTo(spec.max().plus(1)))
+                : burst;
+        Ceiling before = spec.ceiling();
+        Ceiling after = before == null
+                ? Ceiling.above(next, nowMillis, rate, room)
+                : before.lifted(next, nowMillis, rate, room);
+        return new Keyspace(spec.withCeiling(after), epochId, next, ledger);
+    }
+
+    /** Lifts the ceiling if an operator has moved the mark beyond it. Otherwise earlier backups stay safe. */
+    public Keyspace withCeilingAboveMark(long nowMillis) {
+        Ceiling ceiling = spec.ceiling();
+        return ceiling != null && next.isAbove(ceiling.at(nowMillis))
+                ? withRate(ceiling.rate(), ceiling.burst(), nowMillis)
+                : this;
+    }
+
+    /** Keeps only the definition, the mark and the counts. Held numbers count as issued. */
+    public Keyspace retire() {
+        NumberCounts all = counts();
+        return stored(
+                spec.withRetired(true),
+                epochId,
+                next,
+                new NumberCounts(0, all.held() + all.issued(), all.returned(), all.lost()));
     }
 
     /** Returns the key set that {@link #issue} can issue next. The caller checks that enough numbers remain. */
@@ -234,26 +297,5 @@ public final class Keyspace {
 
     long fingerprint() {
         return Fingerprint.mix(spec.fingerprint(), epochId, next.high(), next.low(), ledger.fingerprint());
-    }
-
-    /** Converts the keyspace for a response in the given epoch. */
-    public dev.muster.v1.Keyspace toProto(long currentEpochId) {
-        Keyspace current = recover(currentEpochId);
-        Keyspace shown = current == null ? this : current;
-        dev.muster.v1.Keyspace.Builder message = dev.muster.v1.Keyspace.newBuilder()
-                .setName(spec.name())
-                .setWidth(spec.width())
-                .setStart(spec.withEpochField(spec.start(), shown.epochId).toProto())
-                .setMax(spec.withEpochField(spec.max(), shown.epochId).toProto())
-                .setClosed(current == null)
-                .setHeld(counts().held())
-                .setIssued(counts().issued())
-                .setReturned(counts().returned())
-                .setLost(counts().lost())
-                .setSummarised(summarised().total());
-        if (next.compareTo(spec.max()) <= 0) {
-            message.setNext(spec.withEpochField(next, shown.epochId).toProto());
-        }
-        return message.build();
     }
 }

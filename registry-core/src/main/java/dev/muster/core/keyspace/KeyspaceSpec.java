@@ -2,22 +2,77 @@
 package dev.muster.core.keyspace;
 
 import dev.muster.core.hash.Fingerprint;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters that a keyspace was created with. Immutable.
+ * The definition of a keyspace. Immutable.
  *
  * <p>In a keyspace of at least {@link #MIN_WIDTH_WITH_EPOCH} bits, only the lowest 64 bits of a number are counted. The
  * bits above are the epoch field, which is derived from the epoch id. Thus two clusters that were restored from the
  * same backup do not issue the same numbers. {@code start} and {@code max} do not contain the epoch field.
  *
  * @param name the name of the keyspace
- * @param width the width of its numbers in bits, 32 to 128
+ * @param width the width of its numbers in bits
  * @param start the first number
  * @param max the last number
+ * @param createdMax the maximum at the creation, with which programs go on repeating that request
+ * @param isShare whether the numbers above {@code createdMax} belong to another site
+ * @param ceiling null without a rate
+ * @param isRetired whether an operator has ended the use
  */
-public record KeyspaceSpec(String name, int width, Uint128 start, Uint128 max) {
+public record KeyspaceSpec(
+        String name,
+        int width,
+        Uint128 start,
+        Uint128 max,
+        Uint128 createdMax,
+        boolean isShare,
+        @Nullable Ceiling ceiling,
+        boolean isRetired) {
     /** The minimum width in bits of a keyspace with an epoch field. */
     public static final int MIN_WIDTH_WITH_EPOCH = 96;
+
+    /** A definition with nothing but what all feature levels have. */
+    public KeyspaceSpec(String name, int width, Uint128 start, Uint128 max) {
+        this(name, width, start, max, max, false, null, false);
+    }
+
+    /** Returns one of several disjoint parts of the range, counted from 1. */
+    public KeyspaceSpec share(int part, int parts) {
+        Uint128 size = max.plus(1).minus(start);
+        Uint128 last = start.plus(size.fraction(part, parts)).minus(Uint128.of(1));
+        return new KeyspaceSpec(
+                name, width, start.plus(size.fraction(part - 1, parts)), last, last, true, ceiling, isRetired);
+    }
+
+    /** Whether a request for that definition means this keyspace, apart from the rate. */
+    public boolean hasRangeOf(KeyspaceSpec requested) {
+        return width == requested.width
+                && start.equals(requested.start)
+                && (max.equals(requested.max) || createdMax.equals(requested.max));
+    }
+
+    /** Numbers a second; 0 for no rate. */
+    public long rate() {
+        return ceiling == null ? 0 : ceiling.rate();
+    }
+
+    KeyspaceSpec withMax(Uint128 last) {
+        return new KeyspaceSpec(name, width, start, last, createdMax, isShare, ceiling, isRetired);
+    }
+
+    KeyspaceSpec withCeiling(Ceiling changed) {
+        return new KeyspaceSpec(name, width, start, max, createdMax, isShare, changed, isRetired);
+    }
+
+    KeyspaceSpec withRetired(boolean retired) {
+        return new KeyspaceSpec(name, width, start, max, createdMax, isShare, ceiling, retired);
+    }
+
+    /** Whether the definition has anything that needs feature level 6. */
+    boolean isExtended() {
+        return ceiling != null || isShare || isRetired || !max.equals(createdMax);
+    }
 
     /** Whether the numbers of a keyspace with this width have an epoch field. */
     public static boolean hasEpochField(int width) {
@@ -48,6 +103,15 @@ public record KeyspaceSpec(String name, int width, Uint128 start, Uint128 max) {
     }
 
     long fingerprint() {
-        return Fingerprint.mix(Fingerprint.of(name), width, start.high(), start.low(), max.high(), max.low());
+        long basic = Fingerprint.mix(Fingerprint.of(name), width, start.high(), start.low(), max.high(), max.low());
+        return isExtended()
+                ? Fingerprint.mix(
+                        basic,
+                        createdMax.high(),
+                        createdMax.low(),
+                        isShare ? 1 : 0,
+                        isRetired ? 1 : 0,
+                        ceiling == null ? 0 : ceiling.fingerprint())
+                : basic;
     }
 }

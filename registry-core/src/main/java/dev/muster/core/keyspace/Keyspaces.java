@@ -7,51 +7,120 @@ import org.jspecify.annotations.Nullable;
 
 /** All keyspaces by name. Immutable, thus thread-safe. */
 public final class Keyspaces {
-    private static final Keyspaces EMPTY = new Keyspaces(OrderedMap.empty(), 0, 0);
+    /** The level of rates, reserves, shares and changes. From it on, settled ranges count as history. */
+    public static final int FEATURE_LEVEL = 6;
 
-    private final OrderedMap<String, Keyspace> keyspaces;
-    private final long sum;
-    private final long heapBytes;
+    /** Bounds the work of one command. */
+    private static final int MAX_SHORTENED_LEDGERS = 16;
 
-    private Keyspaces(OrderedMap<String, Keyspace> keyspaces, long sum, long heapBytes) {
-        this.keyspaces = keyspaces;
-        this.sum = sum;
-        this.heapBytes = heapBytes;
+    private static final Keyspaces EMPTY =
+            new Keyspaces(OrderedMap.empty(), OrderedMap.empty(), new Sums(0, 0, 0), false);
+
+    private final OrderedMap<String, Keyspace> listed;
+    private final OrderedMap<String, Keyspace> retired;
+    private final Sums sums;
+    private final boolean closesNewOnes;
+
+    private record Sums(long fingerprint, long heapBytes, long settledBytes) {
+        Sums plus(int sign, @Nullable Keyspace keyspace) {
+            return keyspace == null
+                    ? this
+                    : new Sums(
+                            fingerprint + sign * keyspace.fingerprint(),
+                            heapBytes + sign * keyspace.heapBytes(),
+                            settledBytes + sign * keyspace.settledBytes());
+        }
+    }
+
+    private Keyspaces(
+            OrderedMap<String, Keyspace> listed,
+            OrderedMap<String, Keyspace> retired,
+            Sums sums,
+            boolean closesNewOnes) {
+        this.listed = listed;
+        this.retired = retired;
+        this.sums = sums;
+        this.closesNewOnes = closesNewOnes;
     }
 
     public static Keyspaces empty() {
         return EMPTY;
     }
 
+    public boolean isEmpty() {
+        return listed.isEmpty() && retired.isEmpty() && !closesNewOnes;
+    }
+
+    /** The number of keyspaces that are not retired. */
     public int size() {
-        return keyspaces.size();
+        return listed.size();
     }
 
+    /** Also finds a retired keyspace. */
     public @Nullable Keyspace get(String name) {
-        return keyspaces.get(name);
+        Keyspace keyspace = listed.get(name);
+        return keyspace == null ? retired.get(name) : keyspace;
     }
 
-    /** All keyspaces, ordered by name. */
+    /** All keyspaces that are not retired, ordered by name. */
     public Iterable<Keyspace> all() {
-        return keyspaces.values();
+        return listed.values();
+    }
+
+    /** The retired keyspaces, ordered by name. */
+    public Iterable<Keyspace> retired() {
+        return retired.values();
+    }
+
+    /** Whether a name that is missing here may have issued numbers: from a restore until an operator denies that. */
+    public boolean closesNewOnes() {
+        return closesNewOnes;
+    }
+
+    public Keyspaces closingNewOnes(boolean closes) {
+        return new Keyspaces(listed, retired, sums, closes);
     }
 
     /** Adds the keyspace. It replaces the keyspace of the same name. */
     public Keyspaces with(Keyspace keyspace) {
-        Keyspace before = keyspaces.get(keyspace.spec().name());
-        return before == keyspace
-                ? this
-                : new Keyspaces(
-                        keyspaces.replace(keyspace.spec().name(), keyspace),
-                        sum + keyspace.fingerprint() - (before == null ? 0 : before.fingerprint()),
-                        heapBytes + keyspace.heapBytes() - (before == null ? 0 : before.heapBytes()));
+        String name = keyspace.spec().name();
+        Keyspace before = get(name);
+        if (before == keyspace) {
+            return this;
+        }
+        boolean isRetired = keyspace.spec().isRetired();
+        return new Keyspaces(
+                isRetired ? listed.remove(name) : listed.replace(name, keyspace),
+                isRetired ? retired.replace(name, keyspace) : retired.remove(name),
+                sums.plus(-1, before).plus(1, keyspace),
+                closesNewOnes);
     }
 
-    public long heapBytes() {
-        return heapBytes;
+    /** Halves the longest ledgers while the settled ranges of all take more than this. */
+    public Keyspaces summariseAbove(long maxBytes) {
+        Keyspaces rest = this;
+        for (int i = 0; i < MAX_SHORTENED_LEDGERS && rest.sums.settledBytes() > maxBytes; i++) {
+            Keyspace longest = rest.all().iterator().next();
+            for (Keyspace keyspace : rest.all()) {
+                longest = keyspace.settledBytes() > longest.settledBytes() ? keyspace : longest;
+            }
+            rest = rest.with(longest.summarise(longest.settledCount() / 2));
+        }
+        return rest;
+    }
+
+    /** The heap that counts against the quota. */
+    public long usedBytes(int featureLevel) {
+        return sums.heapBytes() - historyBytes(featureLevel);
+    }
+
+    /** The heap that gives way to other data. */
+    public long historyBytes(int featureLevel) {
+        return featureLevel < FEATURE_LEVEL ? 0 : sums.settledBytes();
     }
 
     public long fingerprint() {
-        return Fingerprint.mix(keyspaces.size(), sum);
+        long content = Fingerprint.mix(listed.size(), sums.fingerprint());
+        return closesNewOnes ? Fingerprint.mix(content, 1) : content;
     }
 }

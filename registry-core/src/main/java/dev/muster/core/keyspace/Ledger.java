@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param summarised the part of {@code total} whose ranges were removed from the ledger
  * @param sum the wrapping sum of the fingerprints of all ranges
  * @param heapBytes the heap that the ranges take
+ * @param settledBytes the part of {@code heapBytes} that the settled ranges take
  */
 record Ledger(
         OrderedMap<Uint128, KeyRange> held,
@@ -27,13 +28,14 @@ record Ledger(
         NumberCounts total,
         NumberCounts summarised,
         long sum,
-        long heapBytes) {
+        long heapBytes,
+        long settledBytes) {
     static final Ledger EMPTY = new Ledger(
-            OrderedMap.empty(), OrderedMap.empty(), OrderedMap.empty(), NumberCounts.NONE, NumberCounts.NONE, 0, 0);
+            OrderedMap.empty(), OrderedMap.empty(), OrderedMap.empty(), NumberCounts.NONE, NumberCounts.NONE, 0, 0, 0);
 
     /** Sets the counts of an empty ledger. */
     Ledger summarised(NumberCounts counts) {
-        return new Ledger(held, settled, owners, counts, counts, sum, heapBytes);
+        return new Ledger(held, settled, owners, counts, counts, sum, heapBytes, settledBytes);
     }
 
     @Nullable
@@ -63,7 +65,8 @@ record Ledger(
                 total.plus(range.status(), range.size()),
                 summarised,
                 sum + range.fingerprint(),
-                heapBytes + heapBytes(range));
+                heapBytes + heapBytes(range),
+                settledBytes + (isHeld ? 0 : heapBytes(range)));
     }
 
     Ledger without(Uint128 last, KeyRange range) {
@@ -75,7 +78,8 @@ record Ledger(
                 total.plus(range.status(), -range.size()),
                 summarised,
                 sum - range.fingerprint(),
-                heapBytes - heapBytes(range));
+                heapBytes - heapBytes(range),
+                settledBytes - (isHeld ? 0 : heapBytes(range)));
     }
 
     Ledger summarise(int limit) {
@@ -110,7 +114,8 @@ record Ledger(
                 total,
                 summarised.plus(oldest.status(), oldest.size()),
                 sum - oldest.fingerprint(),
-                heapBytes - heapBytes(oldest));
+                heapBytes - heapBytes(oldest),
+                settledBytes - heapBytes(oldest));
     }
 
     private OrderedMap<Uint128, Uint128> setsOf(long session) {

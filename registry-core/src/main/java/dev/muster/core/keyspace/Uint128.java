@@ -40,10 +40,45 @@ public record Uint128(long high, long low) implements Comparable<Uint128> {
         return new Uint128(Long.compareUnsigned(sum, low) < 0 ? high + 1 : high, sum);
     }
 
+    /** Returns the sum. The caller ensures that it does not overflow. */
+    Uint128 plus(Uint128 addend) {
+        return new Uint128(high + addend.high, low).plus(addend.low);
+    }
+
     /** Returns the difference. The other number must not be higher. */
     public Uint128 minus(Uint128 other) {
         long borrow = Long.compareUnsigned(low, other.low) < 0 ? 1 : 0;
         return new Uint128(high - other.high - borrow, low - other.low);
+    }
+
+    public boolean isAbove(Uint128 other) {
+        return compareTo(other) > 0;
+    }
+
+    public Uint128 min(Uint128 other) {
+        return isAbove(other) ? other : this;
+    }
+
+    public Uint128 max(Uint128 other) {
+        return isAbove(other) ? this : other;
+    }
+
+    /** How many numbers lie from this one up to before {@code end}: 0 to {@link Long#MAX_VALUE}. */
+    public long distanceTo(Uint128 end) {
+        return max(end).minus(this).min(of(Long.MAX_VALUE)).low;
+    }
+
+    /** Returns this number times {@code part / parts}, rounded down. The product has to fit 128 bits. */
+    Uint128 fraction(int part, int parts) {
+        long[] limbs = limbs();
+        long carry = 0;
+        for (int i = LIMBS - 1; i >= 0; i--) {
+            long product = limbs[i] * part + carry;
+            limbs[i] = product & LIMB_MASK;
+            carry = product >>> Integer.SIZE;
+        }
+        divide(limbs, parts);
+        return new Uint128((limbs[0] << Integer.SIZE) | limbs[1], (limbs[2] << Integer.SIZE) | limbs[3]);
     }
 
     @Override
@@ -58,21 +93,25 @@ public record Uint128(long high, long low) implements Comparable<Uint128> {
         if (high == 0) {
             return Long.toUnsignedString(low);
         }
-        long[] limbs = {high >>> Integer.SIZE, high & LIMB_MASK, low >>> Integer.SIZE, low & LIMB_MASK};
+        long[] limbs = limbs();
         StringBuilder digits = new StringBuilder();
         while (!isZero(limbs)) {
-            digits.append((char) ('0' + divide(limbs)));
+            digits.append((char) ('0' + divide(limbs, RADIX)));
         }
         return digits.reverse().toString();
     }
 
-    /** Divides by ten in place and returns the remainder. */
-    private static long divide(long[] limbs) {
+    private long[] limbs() {
+        return new long[] {high >>> Integer.SIZE, high & LIMB_MASK, low >>> Integer.SIZE, low & LIMB_MASK};
+    }
+
+    /** Divides in place and returns the remainder. */
+    private static long divide(long[] limbs, int divisor) {
         long remainder = 0;
         for (int i = 0; i < LIMBS; i++) {
             long part = (remainder << Integer.SIZE) | limbs[i];
-            limbs[i] = part / RADIX;
-            remainder = part % RADIX;
+            limbs[i] = part / divisor;
+            remainder = part % divisor;
         }
         return remainder;
     }

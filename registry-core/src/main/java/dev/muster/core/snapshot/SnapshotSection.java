@@ -23,7 +23,7 @@ enum SnapshotSection {
     BUDGETS(8),
     /** {@link dev.muster.v1.Event}s, ordered by sequence. */
     EVENTS(9),
-    /** {@link dev.muster.internal.v1.KeyspaceRecord}s, ordered by name. */
+    /** {@link dev.muster.internal.v1.KeyspaceRecord}s, ordered by name; retired ones follow all others. */
     KEYSPACES(10),
     /** {@link dev.muster.internal.v1.KeyRangeRecord}s, ordered by keyspace; held ranges precede all others. */
     KEY_RANGES(11),

@@ -16,10 +16,7 @@ import dev.muster.core.event.OpenPair;
 import dev.muster.core.event.OpenPairs;
 import dev.muster.core.keyspace.KeyRange;
 import dev.muster.core.keyspace.Keyspace;
-import dev.muster.core.keyspace.KeyspaceSpec;
 import dev.muster.core.keyspace.Keyspaces;
-import dev.muster.core.keyspace.NumberCounts;
-import dev.muster.core.keyspace.Uint128;
 import dev.muster.core.lease.EndedLease;
 import dev.muster.core.lease.Lease;
 import dev.muster.core.lease.Leases;
@@ -99,7 +96,7 @@ final class StateReader implements FrameReader.Sink {
             case SERVICES -> add(ServiceRecord.parseFrom(record));
             case BUDGETS -> add(BudgetRecord.parseFrom(record));
             case EVENTS -> addEvent(record);
-            case KEYSPACES -> add(KeyspaceRecord.parseFrom(record));
+            case KEYSPACES -> keyspaces = keyspaces.with(KeyspaceRecords.read(KeyspaceRecord.parseFrom(record)));
             case KEY_RANGES -> add(KeyRangeRecord.parseFrom(record));
             case PAIRS -> add(PairRecord.parseFrom(record));
             case ROLES -> access = access.with(AccessRole.parseFrom(record));
@@ -127,7 +124,7 @@ final class StateReader implements FrameReader.Sink {
                 .catalog(catalog().withCompactedRevision(stateRecord.getCompactedRevision()))
                 .leases(leases)
                 .sessions(sessions)
-                .keyspaces(keyspaces)
+                .keyspaces(keyspaces.closingNewOnes(stateRecord.getNewKeyspacesClosed()))
                 .events(EventRing.of(header.getFirstEvent(), events))
                 .pairs(pairs)
                 .access(access)
@@ -248,19 +245,6 @@ final class StateReader implements FrameReader.Sink {
                 .with(
                         new ServiceName(record.getNamespace(), record.getService()),
                         new ExpiryBudget(record.getWindowStartMillis(), record.getSizeAtStart(), record.getExpired()));
-    }
-
-    private void add(KeyspaceRecord record) {
-        keyspaces = keyspaces.with(Keyspace.stored(
-                new KeyspaceSpec(
-                        record.getName(),
-                        record.getWidth(),
-                        Uint128.of(record.getStart()),
-                        Uint128.of(record.getMax())),
-                record.getEpochId(),
-                Uint128.of(record.getNext()),
-                new NumberCounts(
-                        0, record.getSummarisedIssued(), record.getSummarisedReturned(), record.getSummarisedLost())));
     }
 
     private void add(KeyRangeRecord record) {

@@ -25,7 +25,6 @@ import dev.muster.internal.v1.AutomaticResultRecord;
 import dev.muster.internal.v1.BudgetRecord;
 import dev.muster.internal.v1.KeyRangeRecord;
 import dev.muster.internal.v1.KeyedResultRecord;
-import dev.muster.internal.v1.KeyspaceRecord;
 import dev.muster.internal.v1.LeaseRecord;
 import dev.muster.internal.v1.LockBudgetRecord;
 import dev.muster.internal.v1.LockRecord;
@@ -131,7 +130,10 @@ final class StateWriter {
 
     private void writeKeyspaces() throws IOException {
         for (Keyspace keyspace : state.keyspaces().all()) {
-            out.write(SnapshotSection.KEYSPACES, record(keyspace));
+            out.write(SnapshotSection.KEYSPACES, KeyspaceRecords.write(keyspace));
+        }
+        for (Keyspace keyspace : state.keyspaces().retired()) {
+            out.write(SnapshotSection.KEYSPACES, KeyspaceRecords.write(keyspace));
         }
         for (Keyspace keyspace : state.keyspaces().all()) {
             for (KeyRange range : keyspace.held()) {
@@ -192,21 +194,8 @@ final class StateWriter {
                 .setQuotaBytes(state.quota().bytes())
                 .setQuotaReserveFrom(state.quota().reserveFrom())
                 .setQuotaByOperator(state.quota().byOperator())
+                .setNewKeyspacesClosed(state.keyspaces().closesNewOnes())
                 .setAutomaticResultsFrom(state.automaticResults().completeFrom())
-                .build();
-    }
-
-    private static KeyspaceRecord record(Keyspace keyspace) {
-        return KeyspaceRecord.newBuilder()
-                .setName(keyspace.spec().name())
-                .setWidth(keyspace.spec().width())
-                .setEpochId(keyspace.epochId())
-                .setStart(keyspace.spec().start().toProto())
-                .setNext(keyspace.highWaterMark().toProto())
-                .setMax(keyspace.spec().max().toProto())
-                .setSummarisedIssued(keyspace.summarised().issued())
-                .setSummarisedReturned(keyspace.summarised().returned())
-                .setSummarisedLost(keyspace.summarised().lost())
                 .build();
     }
 

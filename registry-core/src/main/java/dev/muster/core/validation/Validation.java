@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.core.validation;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageOrBuilder;
 import dev.muster.core.Limits;
 import dev.muster.core.Locks;
 import dev.muster.core.Quota;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceValues;
+import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
 import dev.muster.internal.v1.Command;
@@ -101,6 +103,10 @@ public final class Validation {
     /** Whether values that others have set are kept apart from those of the process, and updates keep the metadata of the system. */
     public boolean hasOverrides() {
         return level >= Maintenances.FEATURE_LEVEL;
+    }
+
+    boolean hasLevel(int required) {
+        return level >= required;
     }
 
     /** Rejects something that a lower feature level does not support. */
@@ -333,6 +339,7 @@ public final class Validation {
             case SWEEP_LEASES, CHANGE_ACCESS -> 2;
             case ACQUIRE_LOCK, KEEP_LOCK, RELEASE_LOCK, REVOKE_LOCK, COUNT_DOWN_LOCK -> Locks.FEATURE_LEVEL;
             case MARK_DOWN, ACKNOWLEDGE_LOSSES -> 4;
+            case CHANGE_KEYSPACE -> Keyspaces.FEATURE_LEVEL;
             case SET_QUOTA -> Quota.FEATURE_LEVEL;
             case START_MAINTENANCE, END_MAINTENANCE, ADVANCE_MAINTENANCE -> Maintenances.FEATURE_LEVEL;
             default -> 1;
@@ -447,6 +454,15 @@ public final class Validation {
     /** Rejects a message with unknown fields. They must not be ignored, because the sender relies on them. */
     public void rejectUnknownFields(MessageOrBuilder message, String what) {
         rejectUnknownField(lowestUnknownField(message), what);
+    }
+
+    /** Like {@link #rejectUnknownFields}, for a level that knows only the fields up to this number. */
+    void rejectFieldsAbove(int lastKnown, MessageOrBuilder message, String what) {
+        int unknown = lowestUnknownField(message);
+        for (FieldDescriptor field : message.getAllFields().keySet()) {
+            unknown = lowest(unknown, field.getNumber() > lastKnown ? field.getNumber() : 0);
+        }
+        rejectUnknownField(unknown, what);
     }
 
     private static int lowestUnknownField(MessageOrBuilder message) {

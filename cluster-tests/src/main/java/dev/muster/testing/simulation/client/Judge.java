@@ -5,6 +5,7 @@ import dev.muster.client.KeyLedger;
 import dev.muster.client.internal.keyspace.KeyspaceMapper;
 import dev.muster.core.RegistryState;
 import dev.muster.core.keyspace.Keyspace;
+import dev.muster.core.keyspace.KeyspaceMessages;
 import dev.muster.testing.check.EventLogCheck;
 import dev.muster.testing.check.Exclusion;
 import dev.muster.testing.check.IssuedNumbers;
@@ -111,7 +112,7 @@ final class Judge {
         Keyspace sets = state.keyspaces().get(NumberTaker.SETS.name());
         if (sets != null) {
             KeyLedger ledger = new KeyLedger(
-                    KeyspaceMapper.keyspaceInfo(sets.toProto(state.epochId())),
+                    KeyspaceMapper.keyspaceInfo(KeyspaceMessages.of(sets, state.epochId(), state.clockMillis())),
                     sets.ranges(null, 0, Integer.MAX_VALUE).stream()
                             .map(range -> KeyspaceMapper.ledgerRange(range.toProto()))
                             .toList());

@@ -50,7 +50,7 @@ final class Operator {
             String name = NumberTaker.NARROW.name();
             RegistryState state = truth.newestEpoch() == 0 ? RegistryState.empty() : truth.state(truth.newestEpoch());
             Keyspace keyspace = state.keyspaces().get(name);
-            if (keyspace == null || !keyspace.toProto(state.epochId()).getClosed()) {
+            if (keyspace == null || keyspace.recover(state.epochId()) != null) {
                 resumeLater();
                 return;
             }

@@ -156,6 +156,7 @@ public final class MessageMapper {
                     NEXT_KEY_SET,
                     RETURN_KEYS,
                     RESUME_KEYSPACE,
+                    CHANGE_KEYSPACE,
                     APPEND_EVENT,
                     CHANGE_ACCESS,
                     ACKNOWLEDGE_LOSSES,

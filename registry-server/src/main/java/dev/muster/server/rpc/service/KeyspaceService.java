@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.server.rpc.service;
 
+import dev.muster.internal.v1.ChangeKeyspace;
 import dev.muster.internal.v1.Command;
 import dev.muster.server.rpc.access.Caller;
+import dev.muster.v1.AdvanceKeyspaceRequest;
+import dev.muster.v1.AllowNewKeyspacesRequest;
+import dev.muster.v1.ChangeKeyspaceResponse;
 import dev.muster.v1.CreateKeyspaceRequest;
 import dev.muster.v1.CreateKeyspaceResponse;
 import dev.muster.v1.KeyspacesGrpc;
@@ -16,8 +20,10 @@ import dev.muster.v1.Request;
 import dev.muster.v1.Result;
 import dev.muster.v1.ResumeKeyspaceRequest;
 import dev.muster.v1.ResumeKeyspaceResponse;
+import dev.muster.v1.RetireKeyspaceRequest;
 import dev.muster.v1.ReturnKeysRequest;
 import dev.muster.v1.ReturnKeysResponse;
+import dev.muster.v1.UpdateKeyspaceRequest;
 import io.grpc.stub.StreamObserver;
 
 /** Keyspaces outside sessions. Thread-safe. */
@@ -47,7 +53,7 @@ public final class KeyspaceService extends KeyspacesGrpc.KeyspacesImplBase {
         writes.execute(observer, Request.newBuilder().setReturnKeys(request), Result::getReturnKeys);
     }
 
-    /** The only write that sessions do not offer. */
+    /** Sessions do not offer this write and the following ones. */
     @Override
     public void resume(ResumeKeyspaceRequest request, StreamObserver<ResumeKeyspaceResponse> observer) {
         writes.execute(
@@ -55,6 +61,34 @@ public final class KeyspaceService extends KeyspacesGrpc.KeyspacesImplBase {
                 rules -> rules.keyspaces().resume(request),
                 Command.newBuilder().setResumeKeyspace(request),
                 Result::getResumeKeyspace);
+    }
+
+    @Override
+    public void advance(AdvanceKeyspaceRequest request, StreamObserver<ChangeKeyspaceResponse> observer) {
+        change(ChangeKeyspace.newBuilder().setAdvance(request).build(), observer);
+    }
+
+    @Override
+    public void update(UpdateKeyspaceRequest request, StreamObserver<ChangeKeyspaceResponse> observer) {
+        change(ChangeKeyspace.newBuilder().setUpdate(request).build(), observer);
+    }
+
+    @Override
+    public void retire(RetireKeyspaceRequest request, StreamObserver<ChangeKeyspaceResponse> observer) {
+        change(ChangeKeyspace.newBuilder().setRetire(request).build(), observer);
+    }
+
+    @Override
+    public void allowNew(AllowNewKeyspacesRequest request, StreamObserver<ChangeKeyspaceResponse> observer) {
+        change(ChangeKeyspace.newBuilder().setAllowNew(request).build(), observer);
+    }
+
+    private void change(ChangeKeyspace change, StreamObserver<ChangeKeyspaceResponse> observer) {
+        writes.execute(
+                observer,
+                rules -> rules.keyspaces().change(change),
+                Command.newBuilder().setChangeKeyspace(change),
+                Result::getChangeKeyspace);
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.muster.core.RegistryState;
 import dev.muster.core.Rejection;
 import dev.muster.core.keyspace.KeyRange;
 import dev.muster.core.keyspace.Keyspace;
+import dev.muster.core.keyspace.KeyspaceMessages;
 import dev.muster.core.keyspace.Uint128;
 import dev.muster.server.rpc.access.Visibility;
 import dev.muster.v1.Header;
@@ -22,10 +23,12 @@ final class LedgerPages {
     private LedgerPages() {}
 
     static ListKeyspacesResponse list(RegistryState state, Header header, Visibility visibility) {
-        ListKeyspacesResponse.Builder list = ListKeyspacesResponse.newBuilder().setHeader(header);
+        ListKeyspacesResponse.Builder list = ListKeyspacesResponse.newBuilder()
+                .setHeader(header)
+                .setNewOnesClosed(state.keyspaces().closesNewOnes());
         for (Keyspace keyspace : state.keyspaces().all()) {
             if (visibility.includes(keyspace)) {
-                list.addKeyspaces(keyspace.toProto(state.epochId()));
+                list.addKeyspaces(KeyspaceMessages.of(keyspace, state.epochId(), state.clockMillis()));
             }
         }
         return list.build();
@@ -41,7 +44,7 @@ final class LedgerPages {
                 request.hasAbove() ? Uint128.of(request.getAbove()) : null, request.getSinceMillis(), size + 1);
         LedgerResponse.Builder page = LedgerResponse.newBuilder()
                 .setHeader(header)
-                .setKeyspace(keyspace.toProto(state.epochId()))
+                .setKeyspace(KeyspaceMessages.of(keyspace, state.epochId(), state.clockMillis()))
                 .setMore(ranges.size() > size);
         ranges.stream().limit(size).map(KeyRange::toProto).forEach(page::addRanges);
         return page.build();
