@@ -14,7 +14,9 @@ import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
 import dev.muster.client.Key;
 import dev.muster.client.Keyspace;
+import dev.muster.client.KeyspaceDefinition;
 import dev.muster.client.KeyspaceSpec;
+import dev.muster.client.KeyspaceUpdate;
 import dev.muster.client.Keyspaces;
 import dev.muster.client.LockRequest;
 import dev.muster.client.LookupQuery;
@@ -124,6 +126,8 @@ final class ClientApi {
                 Map.entry(InstanceUpdate.class, InstanceUpdate.none().weight(7)),
                 Map.entry(Key.class, Key.of(1_000)),
                 Map.entry(KeyspaceSpec.class, KeyspaceSpec.of("invoice")),
+                Map.entry(KeyspaceDefinition.class, KeyspaceSpec.of("order").rate(1_000)),
+                Map.entry(KeyspaceUpdate.class, KeyspaceUpdate.none().rate(1_000)),
                 Map.entry(LockRequest.class, LockRequest.of("more")),
                 Map.entry(Candidate.class, new IdleCandidate()),
                 Map.entry(ServiceQuery.class, ServiceQuery.all()),

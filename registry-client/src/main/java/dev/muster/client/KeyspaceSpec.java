@@ -9,10 +9,10 @@ import java.util.Optional;
  *
  * <p>In a keyspace of 96 bits or more, numbers from {@code start} to {@code max} use only the lowest 64 bits. The bits
  * above contain the epoch, so that numbers issued after two restores of the same backup differ. A narrower keyspace has
- * no room for the epoch; a restore closes it.
+ * no room for the epoch; a restore closes it, unless it has a {@link #rate}.
  *
  * @param name 1 to 128 characters of a-z, 0-9, '.', '_' and '-'
- * @param width the size of the numbers in bits, 32 to 128
+ * @param width the size of the numbers in bits, 31 (below feature level 6: 32) to 128
  * @param start the first number
  * @param max the last number; empty for the highest possible
  */
@@ -32,7 +32,7 @@ public record KeyspaceSpec(String name, int width, Key start, Optional<Key> max)
         return new KeyspaceSpec(name, DEFAULT_WIDTH, Key.of(1), Optional.empty());
     }
 
-    /** Returns a copy with another size of the numbers, 32 to 128 bits. */
+    /** Returns a copy with another size of the numbers, 31 to 128 bits. */
     public KeyspaceSpec width(int bits) {
         return new KeyspaceSpec(name, bits, start, max);
     }
@@ -45,5 +45,18 @@ public record KeyspaceSpec(String name, int width, Key start, Optional<Key> max)
     /** Returns a copy with another last number. */
     public KeyspaceSpec max(Key last) {
         return new KeyspaceSpec(name, width, start, Optional.of(Objects.requireNonNull(last, "max")));
+    }
+
+    /**
+     * Adds a rate of 1 to 1,000,000,000 numbers a second, with which a keyspace of fewer than 96 bits continues by
+     * itself after a restore. The keyspace issues only numbers below <i>start + burst + rate × its age</i>.
+     */
+    public KeyspaceDefinition rate(long perSecond) {
+        return KeyspaceDefinition.of(this).rate(perSecond);
+    }
+
+    /** Divides the range into 2 to 1,024 equal parts, one for each site, and takes one part, counted from 1. */
+    public KeyspaceDefinition share(int part, int parts) {
+        return KeyspaceDefinition.of(this).share(part, parts);
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 public interface Keyspaces {
     /**
      * Creates a keyspace. If a keyspace with the same name, width, start and maximum exists, the call succeeds without
-     * an effect, so it is safe to repeat.
+     * an effect, so it is safe to repeat. After a restore, the keyspace can begin closed; see {@link #allowNew}.
      *
      * @throws MusterException with {@link MusterException.Reason#CONFLICT} if a different keyspace of that name exists;
      *     with fate {@link MusterException.Fate#UNKNOWN} the keyspace may have been created
@@ -21,19 +21,79 @@ public interface Keyspaces {
     KeyspaceInfo create(KeyspaceSpec spec);
 
     /**
-     * Resumes a keyspace that a restore has closed.
+     * Creates a keyspace with a rate or a share, like {@link #create(KeyspaceSpec)}. An existing keyspace must have at
+     * least this rate.
+     */
+    default KeyspaceDetails create(KeyspaceDefinition definition) {
+        throw new UnsupportedOperationException("this implementation of Keyspaces has no rates and shares");
+    }
+
+    /**
+     * Resumes a keyspace that is closed or retired. Take a new backup afterwards.
      *
      * @param name the name of the keyspace
      * @param from the next number to issue. It must be higher than all numbers that were issued after the backup was
-     *     taken; the numbers between the high-water mark and this one are lost
+     *     taken, including key sets and reserves that clients have not used yet; the skipped numbers are lost
      * @throws MusterException with {@link MusterException.Reason#CONFLICT} if the keyspace is not closed, and with
      *     {@link MusterException.Reason#INVALID} if the number is below the high-water mark or far above any plausible
      *     use; with fate {@link MusterException.Fate#UNKNOWN} the keyspace may have been resumed
      */
     KeyspaceInfo resume(String name, Key from);
 
-    /** Returns all keyspaces, ordered by name. */
+    /**
+     * Skips all numbers below {@code to}. Clients keep the numbers that they have. Take a new backup afterwards. Safe
+     * to repeat; requires feature level 6.
+     */
+    default KeyspaceDetails advance(String name, Key to) {
+        throw new UnsupportedOperationException("this implementation of Keyspaces cannot advance");
+    }
+
+    /**
+     * Changes the maximum, or adds or raises the rate. Take a new backup after a change of the rate or the burst. Safe
+     * to repeat; requires feature level 6.
+     */
+    default KeyspaceDetails update(String name, KeyspaceUpdate update) {
+        throw new UnsupportedOperationException("this implementation of Keyspaces cannot update");
+    }
+
+    /**
+     * Closes a keyspace, and removes it from the list. The registry keeps the high-water mark, so that the name never
+     * issues a number again that it has issued. Safe to repeat; requires feature level 6.
+     */
+    default KeyspaceDetails retire(String name) {
+        throw new UnsupportedOperationException("this implementation of Keyspaces cannot retire");
+    }
+
+    /**
+     * Lets new keyspaces begin open again. After a restore, new keyspaces of fewer than 96 bits begin closed, because
+     * they may have issued numbers after the backup. First create and {@link #resume} each keyspace that the backup
+     * lacks. Safe to repeat; requires feature level 6.
+     */
+    default void allowNew() {
+        throw new UnsupportedOperationException("this implementation of Keyspaces closes no new keyspaces");
+    }
+
+    /** Returns all keyspaces that are not retired, ordered by name. */
     List<KeyspaceInfo> list();
+
+    /** Returns the keyspaces of {@link #list} with their details. */
+    default KeyspaceOverview overview() {
+        return overview(Consistency.LINEARIZABLE);
+    }
+
+    /** Like {@link #overview()}. With {@link Consistency#LOCAL}, the call also works without a majority. */
+    default KeyspaceOverview overview(Consistency consistency) {
+        throw new UnsupportedOperationException("this implementation of Keyspaces has no details");
+    }
+
+    /**
+     * Returns one keyspace, also a retired one.
+     *
+     * @throws MusterException with {@link MusterException.Reason#NOT_FOUND} if the keyspace does not exist
+     */
+    default KeyspaceDetails details(String name) {
+        throw new UnsupportedOperationException("this implementation of Keyspaces has no details");
+    }
 
     /** Returns the ledger of a keyspace: the status of all numbers that were issued. */
     default KeyLedger ledger(String name) {

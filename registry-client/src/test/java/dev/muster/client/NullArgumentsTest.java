@@ -70,6 +70,8 @@ class NullArgumentsTest {
                 call("name", () -> KeyspaceSpec.of(null)),
                 call("start", () -> KeyspaceSpec.of("invoice").start(null)),
                 call("max", () -> KeyspaceSpec.of("invoice").max(null)),
+                call("max", () -> KeyspaceUpdate.none().max(null)),
+                call("spec", () -> KeyspaceDefinition.of(null)),
                 call("endpoint", () -> MusterClient.connect((String) null)),
                 call("clientName", () -> MusterClient.builder().clientName(null)),
                 call("namespace", () -> MusterClient.builder().namespace(null)),

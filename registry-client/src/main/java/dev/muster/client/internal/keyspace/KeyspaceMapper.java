@@ -4,22 +4,45 @@ package dev.muster.client.internal.keyspace;
 import dev.muster.client.Key;
 import dev.muster.client.KeySet;
 import dev.muster.client.KeyStatus;
+import dev.muster.client.KeyspaceDefinition;
+import dev.muster.client.KeyspaceDetails;
 import dev.muster.client.KeyspaceInfo;
+import dev.muster.client.KeyspaceRate;
 import dev.muster.client.KeyspaceSpec;
+import dev.muster.client.KeyspaceUpdate;
 import dev.muster.client.LedgerRange;
 import dev.muster.v1.CreateKeyspaceRequest;
+import dev.muster.v1.KeyRate;
 import dev.muster.v1.NextKeySetRequest;
 import dev.muster.v1.Number;
 import dev.muster.v1.NumberRange;
 import dev.muster.v1.Request;
 import dev.muster.v1.Result;
 import dev.muster.v1.ReturnKeysRequest;
+import dev.muster.v1.UpdateKeyspaceRequest;
 import java.time.Instant;
 import java.util.Optional;
 
 /** Converts keyspaces, keys and their ledgers to protobuf messages and back. Stateless. */
 public final class KeyspaceMapper {
     private KeyspaceMapper() {}
+
+    static UpdateKeyspaceRequest updateKeyspace(String name, KeyspaceUpdate update) {
+        UpdateKeyspaceRequest.Builder request =
+                UpdateKeyspaceRequest.newBuilder().setKeyspace(name);
+        update.max().ifPresent(max -> request.setMax(number(max)));
+        update.rate().ifPresent(request::setRate);
+        update.burst().ifPresent(request::setBurst);
+        return request.build();
+    }
+
+    static CreateKeyspaceRequest createKeyspace(KeyspaceDefinition definition) {
+        CreateKeyspaceRequest.Builder request = createKeyspace(definition.spec()).toBuilder();
+        definition.rate().ifPresent(request::setRate);
+        definition.burst().ifPresent(request::setBurst);
+        definition.share().ifPresent(share -> request.setShare(share.part()).setShares(share.parts()));
+        return request.build();
+    }
 
     static CreateKeyspaceRequest createKeyspace(KeyspaceSpec spec) {
         CreateKeyspaceRequest.Builder request = CreateKeyspaceRequest.newBuilder()
@@ -66,6 +89,24 @@ public final class KeyspaceMapper {
                 keyspace.getReturned(),
                 keyspace.getLost(),
                 keyspace.getSummarised());
+    }
+
+    static KeyspaceDetails details(dev.muster.v1.Keyspace keyspace) {
+        return new KeyspaceDetails(
+                keyspaceInfo(keyspace),
+                keyspace.hasRate() ? Optional.of(rate(keyspace.getRate())) : Optional.empty(),
+                keyspace.getRetired(),
+                keyspace.getShare());
+    }
+
+    private static KeyspaceRate rate(KeyRate rate) {
+        long until = rate.getLastsUntilMillis();
+        return new KeyspaceRate(
+                rate.getPerSecond(),
+                key(rate.getCeiling()),
+                rate.hasSafePoint() ? Optional.of(key(rate.getSafePoint())) : Optional.empty(),
+                until == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(until)),
+                rate.getThrottled());
     }
 
     public static LedgerRange ledgerRange(dev.muster.v1.LedgerRange range) {
