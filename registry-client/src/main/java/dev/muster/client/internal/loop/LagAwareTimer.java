@@ -9,7 +9,10 @@ import java.time.Duration;
  * times on which safety depends. Confined to the event loop.
  */
 public final class LagAwareTimer implements EventLoop.Timer {
-    /** The task runs after this extension even if the loop still lags. */
+    /**
+     * The task runs after this extension even if the loop still lags. The lag itself does not count: one pass of a starved
+     * loop can take that long, and an answer needs many.
+     */
     static final Duration MAX_EXTENSION = Duration.ofSeconds(30);
 
     /** A request on a new connection passes the queue of the loop about this many times. */
@@ -24,7 +27,7 @@ public final class LagAwareTimer implements EventLoop.Timer {
     private final EventLoop loop;
     private final Duration delay;
     private final Runnable task;
-    private final long latestNanos;
+    private long latestNanos;
     private EventLoop.Timer current = EventLoop.Timer.NONE;
 
     private LagAwareTimer(EventLoop loop, Duration delay, Runnable task) {
@@ -46,6 +49,7 @@ public final class LagAwareTimer implements EventLoop.Timer {
         current = loop.schedule(time, () -> {
             long now = loop.nanoTime();
             boolean lags = now - due > Math.max(MIN_LAG.toNanos(), time.toNanos() / PASSES);
+            latestNanos += now - due;
             if (lags && now - latestNanos < 0) {
                 schedule(wasLate ? delay : Duration.ofNanos(Math.min(now - due, GRACE.toNanos())), true);
             } else {

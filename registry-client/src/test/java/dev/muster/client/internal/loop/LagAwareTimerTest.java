@@ -53,10 +53,10 @@ final class LagAwareTimerTest {
     }
 
     @Test
-    void endlessLagDelaysTheTaskForALimitedTime() {
-        for (int i = 0; i <= LagAwareTimer.MAX_EXTENSION.toSeconds() / 5; i++) {
+    void endlessLagDelaysTheTaskForALimitedNumberOfPassesHoweverLongTheyTake() {
+        for (int i = 0; i < 2 + LagAwareTimer.MAX_EXTENSION.dividedBy(DELAY); i++) {
             assertThat(runs).hasValue(0);
-            wakeLate(Duration.ofSeconds(2));
+            wakeLate(LagAwareTimer.MAX_EXTENSION);
         }
         assertThat(runs).hasValue(1);
     }
