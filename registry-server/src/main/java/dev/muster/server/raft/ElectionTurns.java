@@ -23,6 +23,8 @@ final class ElectionTurns {
     private long asksUntil;
     private long standsUntil;
     private long supportsUntil;
+    private volatile long comparedTerm;
+    private volatile long keepsLogUntil;
 
     ElectionTurns(Duration electionTimeout, LongSupplier nanos) {
         this.nanos = nanos;
@@ -31,6 +33,7 @@ final class ElectionTurns {
         asksUntil = nanos.getAsLong();
         standsUntil = asksUntil;
         supportsUntil = asksUntil;
+        keepsLogUntil = asksUntil;
     }
 
     /** Returns whether this node may begin an election without a pre-vote. */
@@ -71,6 +74,19 @@ final class ElectionTurns {
             supportsUntil = nanos.getAsLong() + turn;
         }
         return reply;
+    }
+
+    /** Another follower asks for the end of this log, because it may stand against the leader of this term. */
+    void onLogComparison(long term) {
+        comparedTerm = term;
+        keepsLogUntil = nanos.getAsLong() + 2 * turn;
+    }
+
+    /** Throws shortly after a comparison: late entries of the former leader would make this node refuse its vote. */
+    void beforeAppending(long leaderTerm) throws IOException {
+        if (leaderTerm <= comparedTerm && lasts(keepsLogUntil)) {
+            throw new IOException("this node expects an election, and takes no entries for a moment");
+        }
     }
 
     private boolean lasts(long until) {

@@ -234,7 +234,7 @@ final class GroupAdmin {
                     .requestVote(RequestVoteRequestProto.newBuilder()
                             .setServerRequest(
                                     header(server.getId(), raftPeer(other).getId()))
-                            .setCandidateTerm(division.getInfo().getCurrentTerm() + 1)
+                            .setCandidateTerm(last.getTerm() + 1)
                             .setPreVote(true)
                             .build());
             return TermIndex.valueOf(reply.getLastEntry()).compareTo(last);

@@ -13,12 +13,14 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,7 +176,11 @@ final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable {
 
     private void succeed(Leadership leader, SilentLeader.Watch watch, SilentLeader.Verdict verdict)
             throws InterruptedException {
-        int rank = rankAmong(verdict.rivals());
+        Map<Peer, Integer> logs = compareLogs(verdict.rivals());
+        if (!canWin(logs)) {
+            return;
+        }
+        int rank = rankAmong(logs);
         pause(leader, (long) rank * ELECTION_DELAY_MILLIS);
         boolean wouldSplitVotes = rank > 0
                 && isCurrent(leader)
@@ -205,19 +211,30 @@ final class LeaderLivenessProbe implements ReplicaListener, AutoCloseable {
      * others.
      */
     int electionRank(Leadership leader) {
-        return rankAmong(members.get().stream()
+        return rankAmong(compareLogs(members.get().stream()
                 .filter(peer ->
                         !peer.node().equals(leader.leader()) && !peer.node().equals(self))
-                .toList());
+                .toList()));
     }
 
-    private int rankAmong(List<Peer> others) {
-        int ahead = (int) others.stream().filter(this::isAhead).count();
+    private Map<Peer, Integer> compareLogs(List<Peer> others) {
+        return others.stream().collect(Collectors.toMap(peer -> peer, compareLog::applyAsInt));
+    }
+
+    /** A follower with a longer log refuses its vote. The lost election would only depose a leader that may be alive. */
+    boolean canWin(Map<Peer, Integer> logs) {
+        return 1 + logs.values().stream().filter(comparison -> comparison <= 0).count()
+                > members.get().size() / 2;
+    }
+
+    private int rankAmong(Map<Peer, Integer> others) {
+        int ahead = (int) others.entrySet().stream()
+                .filter(log -> isAhead(log.getKey(), log.getValue()))
+                .count();
         return ahead + (hasBacklog.getAsBoolean() ? others.size() + 1 : 0);
     }
 
-    private boolean isAhead(Peer other) {
-        int comparison = compareLog.applyAsInt(other);
+    private boolean isAhead(Peer other, int comparison) {
         return comparison > 0 || (comparison == 0 && other.node().compareTo(self) < 0);
     }
 

@@ -80,6 +80,9 @@ final class PeerRequests implements PeerServer.Handler {
             case REQUEST_VOTE -> {
                 var request = frame.message(RequestVoteRequestProto.parser());
                 checkRecipient(request.getServerRequest());
+                if (GroupAdmin.isLogComparison(request)) {
+                    turns.onLogComparison(request.getCandidateTerm() - 1);
+                }
                 var reply = request.getPreVote() && !GroupAdmin.isLogComparison(request)
                         ? turns.answerPreVote(request, () -> server.requestVote(request))
                         : server.requestVote(request);
@@ -111,6 +114,9 @@ final class PeerRequests implements PeerServer.Handler {
         if (division.getInfo().getLifeCycleState().isClosingOrClosed()) {
             // Ratis would refuse the request, too, but with a log message for each one.
             throw new IOException("this node stops");
+        }
+        if (request.getEntriesCount() > 0) {
+            turns.beforeAppending(request.getLeaderTerm());
         }
         verifier.verify(request.getEntriesList());
         RaftServerAsynchronousProtocol log = (RaftServerAsynchronousProtocol) division;

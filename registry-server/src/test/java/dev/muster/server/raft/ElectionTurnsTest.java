@@ -55,6 +55,16 @@ final class ElectionTurnsTest {
         assertThat(n1.tryToStand(TermIndex.valueOf(1, 7))).isTrue();
     }
 
+    @Test
+    void comparedLogTakesOnlyEntriesOfANewLeaderForAMoment() throws IOException {
+        n1.onLogComparison(3);
+
+        assertThatThrownBy(() -> n1.beforeAppending(3)).hasMessageContaining("expects an election");
+        n1.beforeAppending(4);
+        nanos += TIMEOUT.toNanos();
+        n1.beforeAppending(3);
+    }
+
     private static boolean grants(ElectionTurns node, RequestVoteRequestProto request) {
         RequestVoteReplyProto.Builder granted = RequestVoteReplyProto.newBuilder();
         granted.getServerReplyBuilder().setSuccess(true);

@@ -101,6 +101,14 @@ final class LeaderLivenessProbeTest {
         assertThat(probe("n3").electionRank(LEADERSHIP)).isZero();
     }
 
+    @Test
+    void theShorterLogDoesNotStandAgainstASilentLeader() {
+        Peer other = new Peer("n3", "c", "127.0.0.1:2", "");
+
+        assertThat(probe("n1").canWin(Map.of(other, 1))).isFalse();
+        assertThat(probe.canWin(Map.of(other, 0))).isTrue();
+    }
+
     private void assertElectionAfter(int rank, String self) throws IOException {
         follow(self);
         Socket accepted = leader.accept();
