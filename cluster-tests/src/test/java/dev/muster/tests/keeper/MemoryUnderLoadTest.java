@@ -99,9 +99,9 @@ final class MemoryUnderLoadTest {
                 long old = host.pid("a");
                 ServiceInstance before = instanceOfUnitA(view);
                 causeError(error, before);
-                await("the new instance is listed")
+                await("the instance has the port of the new process")
                         .atMost(TIMEOUT)
-                        .until(() -> !instanceOfUnitA(view).key().equals(before.key()));
+                        .until(() -> !instanceOfUnitA(view).endpoints().equals(before.endpoints()));
                 assertThat(isAlive(old))
                         .as("the old process runs while the new instance already serves")
                         .isTrue();
@@ -151,7 +151,7 @@ final class MemoryUnderLoadTest {
     /** Returns the serving instance of the unit {@code a}. */
     private static ServiceInstance instanceOfUnitA(ServiceView view) {
         return view.instances().stream()
-                .filter(instance -> instance.id().startsWith("a"))
+                .filter(instance -> instance.id().equals("a"))
                 .findFirst()
                 .orElseThrow();
     }
