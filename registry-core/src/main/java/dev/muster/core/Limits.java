@@ -163,7 +163,7 @@ public final class Limits {
     /** Maximum number of ranges in the ledger of a keyspace, without the held ones. Older ranges are summarised. */
     public static final int MAX_LEDGER_RANGES = 1_024;
 
-    /** Maximum number of numbers that an operator can skip when a keyspace resumes, below feature level 6. */
+    /** Maximum number of numbers that an operator can skip when a keyspace without a rate resumes. */
     public static final long MAX_SKIPPED_KEYS = 1_000_000_000_000_000L;
 
     /** Maximum number of services that one watch stream follows. */

@@ -139,7 +139,9 @@ final class Transcript {
             case CREATE_KEYSPACE -> responseRevision(result.getCreateKeyspace().getHeader());
             case NEXT_KEY_SET ->
                 responseRevision(result.getNextKeySet().getHeader()) + ", numbers "
-                        + range(result.getNextKeySet().getKeys());
+                        + (result.getNextKeySet().hasKeys()
+                                ? range(result.getNextKeySet().getKeys())
+                                : "none");
             case RETURN_KEYS -> responseRevision(result.getReturnKeys().getHeader());
             case CHANGE_KEYSPACE -> responseRevision(result.getChangeKeyspace().getHeader());
             case RESUME_KEYSPACE -> responseRevision(result.getResumeKeyspace().getHeader());

@@ -22,6 +22,8 @@ import dev.muster.v1.AccessRole;
 import dev.muster.v1.AccessRule;
 import dev.muster.v1.AcknowledgeLossesRequest;
 import dev.muster.v1.AcquireLockRequest;
+import dev.muster.v1.AdvanceKeyspaceRequest;
+import dev.muster.v1.AllowNewKeyspacesRequest;
 import dev.muster.v1.AppendEventRequest;
 import dev.muster.v1.BatchRequest;
 import dev.muster.v1.Change;
@@ -49,11 +51,13 @@ import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.ReleaseLockRequest;
 import dev.muster.v1.RenewLockRequest;
 import dev.muster.v1.ResumeKeyspaceRequest;
+import dev.muster.v1.RetireKeyspaceRequest;
 import dev.muster.v1.ReturnKeysRequest;
 import dev.muster.v1.RevokeLeaseRequest;
 import dev.muster.v1.RevokeLockRequest;
 import dev.muster.v1.StartMaintenanceRequest;
 import dev.muster.v1.Status;
+import dev.muster.v1.UpdateKeyspaceRequest;
 import dev.muster.v1.UpdateRequest;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -62,6 +66,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * Parses a line of a transcript as a command. A line consists of a verb, words, and {@code name=value} options:
@@ -78,6 +83,8 @@ import java.util.Map;
  *   update web/a remove=k,muster.check drain=true
  *   quota 1048576 source=OPERATOR
  *   keyspace invoice width=32 start=1 max=9   next invoice 5   return invoice 4 5   resume-keys invoice 100
+ *   keyspace invoice rate=9 burst=9 share=1 shares=2          next invoice 0 up-to=9 reserve=2
+ *   advance-keys invoice 100   update-keys invoice max=9 rate=9 burst=9   retire-keys invoice   allow-new-keys
  *   role payments register:default/pay* read:*&#47;*    delete-role payments
  *   principal api payments reader        delete-principal api
  *   token api t1 [expires=9]             certificate api c1       revoke-credential api t1
@@ -154,9 +161,18 @@ public final class TranscriptLanguage {
             case "open" -> command.setOpenSession(openSession());
             case "close" -> command.setCloseSession(CloseSessionRequest.getDefaultInstance());
             case "keyspace" -> command.setCreateKeyspace(keyspace());
-            case "next" ->
-                command.setNextKeySet(
-                        NextKeySetRequest.newBuilder().setKeyspace(words.get(1)).setSize((int) id(2)));
+            case "next" -> command.setNextKeySet(nextKeySet());
+            case "advance-keys" ->
+                command.getChangeKeyspaceBuilder()
+                        .setAdvance(AdvanceKeyspaceRequest.newBuilder()
+                                .setKeyspace(words.get(1))
+                                .setTo(number(words.get(2))));
+            case "update-keys" -> command.getChangeKeyspaceBuilder().setUpdate(updateKeyspace());
+            case "retire-keys" ->
+                command.getChangeKeyspaceBuilder()
+                        .setRetire(RetireKeyspaceRequest.newBuilder().setKeyspace(words.get(1)));
+            case "allow-new-keys" ->
+                command.getChangeKeyspaceBuilder().setAllowNew(AllowNewKeyspacesRequest.getDefaultInstance());
             case "return" ->
                 command.setReturnKeys(ReturnKeysRequest.newBuilder()
                         .setKeyspace(words.get(1))
@@ -365,7 +381,34 @@ public final class TranscriptLanguage {
         if (options.containsKey("max")) {
             request.setMax(number(option("max", "")));
         }
+        ifGiven("rate", request::setRate);
+        ifGiven("burst", request::setBurst);
+        ifGiven("share", share -> request.setShare((int) share));
+        ifGiven("shares", shares -> request.setShares((int) shares));
         return request.build();
+    }
+
+    private NextKeySetRequest nextKeySet() {
+        NextKeySetRequest.Builder request =
+                NextKeySetRequest.newBuilder().setKeyspace(words.get(1)).setSize((int) id(2));
+        ifGiven("up-to", size -> request.setUpTo((int) size));
+        ifGiven("reserve", request::setInReserve);
+        return request.build();
+    }
+
+    private UpdateKeyspaceRequest updateKeyspace() {
+        UpdateKeyspaceRequest.Builder request =
+                UpdateKeyspaceRequest.newBuilder().setKeyspace(words.get(1));
+        ifGiven("max", max -> request.getMaxBuilder().setLow(max));
+        ifGiven("rate", request::setRate);
+        ifGiven("burst", request::setBurst);
+        return request.build();
+    }
+
+    private void ifGiven(String name, LongConsumer setter) {
+        if (options.containsKey(name)) {
+            setter.accept(number(name, 0));
+        }
     }
 
     /** Parses a decimal number of up to 128 bits. */

@@ -91,7 +91,9 @@ final class KeyspaceLifeCycle {
             requireRoom(draft);
         }
         Uint128 from = keyspace.withoutEpochField(Uint128.of(request.getFrom()));
-        Uint128 highest = highestMark(draft, keyspace);
+        Uint128 highest = keyspace.spec().ceiling() == null
+                ? keyspace.maxResumption(Limits.MAX_SKIPPED_KEYS)
+                : highestMark(keyspace);
         if (keyspace.highWaterMark().isAbove(from) || from.isAbove(highest)) {
             throw Rejection.invalid("from", from, keyspace.highWaterMark() + ", the high-water mark, to " + highest);
         }
@@ -127,7 +129,7 @@ final class KeyspaceLifeCycle {
         if (!to.isAbove(keyspace.highWaterMark())) {
             return keyspace;
         }
-        Uint128 highest = highestMark(draft, keyspace).min(keyspace.spec().max());
+        Uint128 highest = highestMark(keyspace).min(keyspace.spec().max());
         if (to.isAbove(highest)) {
             throw Rejection.invalid("to", to, keyspace.spec().start() + " to " + highest);
         }
@@ -194,10 +196,9 @@ final class KeyspaceLifeCycle {
     }
 
     /** The counts of the ledger have to fit a long. */
-    private static Uint128 highestMark(Draft draft, Keyspace keyspace) {
+    private static Uint128 highestMark(Keyspace keyspace) {
         long passed = keyspace.spec().start().distanceTo(keyspace.highWaterMark());
-        return keyspace.maxResumption(
-                draft.rules().keyspaces().hasLifeCycle() ? Long.MAX_VALUE - passed : Limits.MAX_SKIPPED_KEYS);
+        return keyspace.maxResumption(Long.MAX_VALUE - passed);
     }
 
     private static Keyspace skipTo(Draft draft, Keyspace keyspace, Uint128 mark) {
