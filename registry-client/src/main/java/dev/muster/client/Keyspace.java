@@ -12,13 +12,20 @@ import java.time.Duration;
  * }</pre>
  *
  * <p>The client prefetches ranges of numbers, called key sets. {@link #next} therefore waits for the network only at
- * the start and when the numbers are used faster than new sets arrive. The size of the sets adapts to the usage: each
- * lasts about a second and contains at most 1,048,576 numbers. The client holds up to two sets, one in use and one in
- * reserve.
+ * the start and when the numbers are used faster than new sets arrive. The size of the sets adapts to the usage.
+ *
+ * <p><b>With a reserve.</b> For a keyspace with a rate, the client holds numbers for ten minutes of its measured use;
+ * {@link MusterClient#keyspace(String, Duration)} sets another time, for any keyspace. A reserve is at most an eighth
+ * of the available numbers. It outlasts an outage and the session, and with a rate also a restore. Without a rate it
+ * is dropped when the client sees a restored or another cluster. Its unused numbers are not returned.
+ *
+ * <p><b>Without a reserve.</b> The session holds up to two sets. Each lasts about a second and contains at most
+ * 1,048,576 numbers. The paragraphs on unused numbers and disconnected processes describe this case.
  *
  * <p><b>Guarantee.</b> No number is returned twice, by any process, under any fault. A majority of the nodes has
  * committed each set before the client receives it, and the registry never issues it again. The ledger shows every used
- * number as held, issued or lost.
+ * number as held, issued or lost. If a restored or new cluster does not continue above the numbers that this client
+ * has had, the client refuses its sets until the keyspace is advanced.
  *
  * <p><b>Unused numbers.</b> {@link #close} returns them to the registry. If the process dies, or sends no keep-alive
  * until its session expires, it is unknown which numbers it used: the registry marks its sets as lost and never issues
@@ -46,7 +53,8 @@ public interface Keyspace extends AutoCloseable {
      * @throws MusterException if there is no number; none was used then. The reason is
      *     {@link MusterException.Reason#NOT_FOUND} if the keyspace does not exist,
      *     {@link MusterException.Reason#EXHAUSTED} if it has no numbers left, {@link MusterException.Reason#CLOSED} if
-     *     a restore closed it, and {@link MusterException.Reason#UNAVAILABLE} if none arrived in time
+     *     it is closed or retired or would repeat numbers, {@link MusterException.Reason#LIMIT} if its rate allowed
+     *     none in time, and {@link MusterException.Reason#UNAVAILABLE} if none arrived in time
      */
     Key next();
 
@@ -71,6 +79,12 @@ public interface Keyspace extends AutoCloseable {
     }
 
     /**
+     * Fetches the first numbers without using one, for example at the start of an application. Blocks and throws like
+     * {@link #next}. Does nothing with a reserve of zero.
+     */
+    default void prefetch() {}
+
+    /**
      * Fetches a range of consecutive numbers for the caller. Blocks until the registry has issued it. {@link #close}
      * does not return these numbers.
      *
@@ -82,8 +96,10 @@ public interface Keyspace extends AutoCloseable {
 
     /**
      * Returns the unused prefetched numbers to the registry. Waits at most for the request timeout. Numbers that the
-     * registry has not received back count as issued when the session is closed. Calling this method again has no
-     * effect.
+     * registry has not received back count as issued when the session is closed.
+     *
+     * <p>The object stays usable for its other holders, and keeps its reserve, until it was closed as often as the
+     * client has returned it. Further calls have no effect.
      */
     @Override
     void close();

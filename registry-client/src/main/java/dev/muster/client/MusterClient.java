@@ -261,9 +261,25 @@ public interface MusterClient extends AutoCloseable {
     /**
      * Returns a keyspace, a sequence of numbers that are unique across all processes. Returns immediately, and returns
      * the same object for the same name until that is closed. The keyspace must exist: create it once with
-     * {@link Keyspaces#create}.
+     * {@link Keyspaces#create}. If it has a rate, the client keeps a reserve of ten minutes.
      */
     Keyspace keyspace(String name);
+
+    /**
+     * Like {@link #keyspace(String)}, with a reserve of this length, whether or not the keyspace has a rate. Calls with
+     * the same name and length share one reserve. Below feature level 6 the client logs a warning and keeps none.
+     *
+     * @param reserve how long the numbers in this process should last at the measured use, up to 24 hours; with zero,
+     *     each number needs a request, and only failed requests leave gaps
+     */
+    default Keyspace keyspace(String name, Duration reserve) {
+        throw new UnsupportedOperationException("this implementation of MusterClient has no reserves");
+    }
+
+    /** Returns the sorted names of the keyspaces that this client has returned and that are still open. */
+    default List<String> keyspacesInUse() {
+        return List.of();
+    }
 
     /** Returns the administration of keyspaces: create, list and audit them. */
     Keyspaces keyspaces();

@@ -45,6 +45,7 @@ import dev.muster.client.internal.connection.TokenInterceptor;
 import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.event.GrpcEventLog;
 import dev.muster.client.internal.keyspace.GrpcKeyspaces;
+import dev.muster.client.internal.keyspace.OpenKeyspaces;
 import dev.muster.client.internal.keyspace.PrefetchedKeys;
 import dev.muster.client.internal.lock.GrpcLockAdmin;
 import dev.muster.client.internal.lock.GrpcLocks;
@@ -80,8 +81,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -136,7 +135,7 @@ public final class GrpcClient implements MusterClient {
     private final Backups backups;
     private final @Nullable DiskCache diskCache;
     private final GrpcKeyspaces keyspaces;
-    private final ConcurrentMap<String, PrefetchedKeys> openKeyspaces = new ConcurrentHashMap<>();
+    private final OpenKeyspaces openKeyspaces;
     private final GrpcLocks locks;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -181,6 +180,8 @@ public final class GrpcClient implements MusterClient {
         diskCache =
                 options.diskCache().map(folder -> new DiskCache(folder, disk)).orElse(null);
         keyspaces = new GrpcKeyspaces(calls, blocking);
+        openKeyspaces = new OpenKeyspaces(loop, blocking, session, calls, options.requestTimeout());
+        home.addListener(openKeyspaces);
         cluster = new GrpcClusterAdmin(calls, blocking, options.endpoints());
         access = new GrpcAccessAdmin(calls, blocking, cluster::members);
         events = new GrpcEventLog(loop, blocking, nodePool, calls, callbacks, options.namespace(), this::submitWrite);
@@ -468,15 +469,21 @@ public final class GrpcClient implements MusterClient {
     public PrefetchedKeys keyspace(String name) {
         Objects.requireNonNull(name, "name");
         checkOpen();
-        return openKeyspaces.computeIfAbsent(
-                name,
-                key -> new PrefetchedKeys(
-                        key,
-                        loop,
-                        blocking,
-                        session,
-                        options.requestTimeout(),
-                        keys -> openKeyspaces.remove(key, keys)));
+        return openKeyspaces.hold(name, null);
+    }
+
+    @Override
+    public PrefetchedKeys keyspace(String name, Duration reserve) {
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(reserve, "reserve");
+        checkOpen();
+        return openKeyspaces.hold(name, reserve);
+    }
+
+    @Override
+    public List<String> keyspacesInUse() {
+        checkOpen();
+        return openKeyspaces.names();
     }
 
     @Override
@@ -542,15 +549,12 @@ public final class GrpcClient implements MusterClient {
         Duration timeout = session.isOpen() || locks.leads()
                 ? options.requestTimeout()
                 : Times.shorter(options.requestTimeout(), DISCONNECTED_CLOSE_TIMEOUT);
-        CompletableFuture<?>[] returnedKeys = List.copyOf(openKeyspaces.values()).stream()
-                .map(PrefetchedKeys::closeAsync)
-                .toArray(CompletableFuture[]::new);
+        CompletableFuture<Void> returnedKeys = openKeyspaces.closeAsync();
         watchStream.writeFinalLists();
         CompletableFuture<Void> listsWritten = CompletableFuture.runAsync(() -> {}, disk);
         // A later write could outlive close(), when the application may already delete the folder.
         disk.close();
-        CompletableFuture<Void> sessionEnded =
-                CompletableFuture.allOf(returnedKeys).thenCompose(nothing -> session.end());
+        CompletableFuture<Void> sessionEnded = returnedKeys.thenCompose(nothing -> session.end());
         Futures.whenDone(
                 CompletableFuture.allOf(sessionEnded, listsWritten, locks.closeAsync()),
                 (nothing, failure) -> ended.complete(null));

@@ -56,6 +56,9 @@ public final class HomeCluster {
         /** Unary calls go on with a later restore than the cluster that they have used. No stream was bound to that cluster. */
         default void successorMet() {}
 
+        /** The client uses an answer of this epoch, which may be another one than before. */
+        default void epochSeen(long epochId) {}
+
         /** Only other clusters serve, and the client does not follow them. Repeated while this lasts. */
         default void clusterMissing(MusterException problem) {}
     }
@@ -155,6 +158,8 @@ public final class HomeCluster {
             } else {
                 listeners.forEach(Listener::successorMet);
             }
+        } else {
+            listeners.forEach(listener -> listener.epochSeen(answering.id()));
         }
         return true;
     }
@@ -263,6 +268,7 @@ public final class HomeCluster {
     private void adopt(ClusterLineage next) {
         ClusterLineage previous = epoch;
         epoch = next;
+        listeners.forEach(listener -> listener.epochSeen(next.id()));
         if (previous.id() != 0 && previous.id() != next.id()) {
             nodePool.router().clusterChanged();
         }

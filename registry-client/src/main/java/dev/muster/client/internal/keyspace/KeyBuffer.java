@@ -4,32 +4,57 @@ package dev.muster.client.internal.keyspace;
 import dev.muster.client.Key;
 import dev.muster.client.KeySet;
 import dev.muster.client.internal.session.SessionValidity;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A key set while its numbers are being used. Each number is claimed exactly once: by a caller that uses it, or,
  * together with all remaining ones, to be returned to the registry. Thread-safe.
  */
 final class KeyBuffer {
+    /** The position of the counter. The array keeps the fields that all callers read out of its cache line. */
+    private static final int NEXT_INDEX = 8;
+
+    private final AtomicLongArray counter = new AtomicLongArray(2 * NEXT_INDEX);
     private final KeySet keys;
-    private final SessionValidity validity;
-    private final AtomicLong nextIndex = new AtomicLong();
+    private final int size;
+    private final long firstLong;
+    private final @Nullable SessionValidity validity;
+    private final OptionalLong epoch;
     private volatile long inUseSinceNanos;
 
+    /** Creates a set that ends with its session. */
     KeyBuffer(KeySet keys, SessionValidity validity) {
+        this(keys, validity, OptionalLong.empty());
+    }
+
+    /** Creates a set of a reserve. It ends with the epoch, if one is given. */
+    KeyBuffer(KeySet keys, OptionalLong epoch) {
+        this(keys, null, epoch);
+    }
+
+    private KeyBuffer(KeySet keys, @Nullable SessionValidity validity, OptionalLong epoch) {
         this.keys = keys;
+        this.size = keys.size();
+        this.firstLong = keys.last().fitsLong() ? keys.first().toLong() : -1;
         this.validity = validity;
+        this.epoch = epoch;
     }
 
     /** Claims the next number. Returns its index, or -1 if all are claimed. */
     long claim() {
-        long index = nextIndex.getAndIncrement();
-        return index < keys.size() ? index : -1;
+        long index = counter.getAndIncrement(NEXT_INDEX);
+        return index < size ? index : -1;
     }
 
     /** Claims all remaining numbers. Returns the index of the first one, or the size of the set if none remains. */
     int claimRemaining() {
-        return (int) Math.min(keys.size(), nextIndex.getAndSet(keys.size()));
+        return (int) Math.min(size, counter.getAndSet(NEXT_INDEX, size));
+    }
+
+    long longKey(long index) {
+        return firstLong >= 0 ? firstLong + index : key(index).toLong();
     }
 
     Key key(long index) {
@@ -40,22 +65,30 @@ final class KeyBuffer {
         return keys;
     }
 
-    /** Returns whether the session that holds the set certainly still exists. */
-    boolean isValid(long nowNanos) {
-        return validity.isValid(nowNanos);
+    boolean endsWithSession() {
+        return validity != null;
     }
 
-    boolean isExhausted() {
-        return nextIndex.get() >= keys.size();
+    boolean isUnsafeIn(long epochId) {
+        return epoch.orElse(epochId) != epochId;
+    }
+
+    /** Returns whether the set needs no session, or its session certainly still exists. */
+    boolean isValid(long nowNanos) {
+        return validity == null || validity.isValid(nowNanos);
+    }
+
+    long remaining() {
+        return Math.max(0, size - counter.get(NEXT_INDEX));
     }
 
     /** The index at which the client should fetch the next set. */
     long middle() {
-        return keys.size() / 2;
+        return size / 2;
     }
 
     boolean isHalfUsed() {
-        return nextIndex.get() > middle();
+        return counter.get(NEXT_INDEX) > middle();
     }
 
     void markInUse(long nowNanos) {

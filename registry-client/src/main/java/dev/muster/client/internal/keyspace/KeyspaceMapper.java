@@ -17,7 +17,6 @@ import dev.muster.v1.NextKeySetRequest;
 import dev.muster.v1.Number;
 import dev.muster.v1.NumberRange;
 import dev.muster.v1.Request;
-import dev.muster.v1.Result;
 import dev.muster.v1.ReturnKeysRequest;
 import dev.muster.v1.UpdateKeyspaceRequest;
 import java.time.Instant;
@@ -65,10 +64,6 @@ public final class KeyspaceMapper {
                         .setKeyspace(keyspace)
                         .setKeys(
                                 NumberRange.newBuilder().setFirst(number(first)).setLast(number(last))));
-    }
-
-    static KeySet keySet(Result result) {
-        return keySet(result.getNextKeySet().getKeys());
     }
 
     public static KeySet keySet(NumberRange keys) {

@@ -7,76 +7,56 @@ import dev.muster.client.Keyspace;
 import dev.muster.client.MusterException;
 import dev.muster.client.MusterException.Fate;
 import dev.muster.client.MusterException.Reason;
-import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.EventLoop;
 import dev.muster.client.internal.loop.Futures;
-import dev.muster.client.internal.mapping.Retry;
-import dev.muster.client.internal.session.ClientSession;
-import dev.muster.client.internal.session.PendingWrite;
 import dev.muster.client.internal.session.SessionListener;
-import dev.muster.v1.Result;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A keyspace whose numbers come from prefetched key sets.
+ * A keyspace whose numbers come from a {@link KeyStock}, which a {@link KeySupply} fills.
  *
- * <p><b>Fast path.</b> Taking a number needs one atomic increment on the current set and a check of the
- * {@code SessionValidity}. At the middle of a set the client fetches the next one, which replaces the current one when
- * that is used up.
+ * <p><b>Fast path.</b> Taking a number needs one atomic increment on the current set. A number of a session is then
+ * returned only if that session certainly still exists. A number of a reserve needs no clock: it only makes sure that
+ * the reserve is reviewed soon.
  *
  * <p><b>Slow path.</b> If no number is available, the caller gets the future for the next state change, checks once
  * more, and waits for that future. State changes are: a set arrived, a keep-alive was acknowledged, the session was
  * lost, or a set was refused.
  *
- * <p><b>Safety.</b> A number is first claimed and then returned only if the session that holds its set certainly still
- * exists. The sets of a lost session are dropped before a set of the next session arrives, and their validity never
- * returns.
- *
- * <p>Fetching and closing are confined to the event loop; everything else is thread-safe.
+ * <p>Thread-safe, except for the methods that the event loop calls.
  */
 public final class PrefetchedKeys implements Keyspace, SessionListener {
+    static final Duration REVIEW_DELAY = Duration.ofMillis(500);
+
     private final String name;
+    private final KeyContext context;
     private final EventLoop loop;
-    private final BlockingCalls blocking;
-    private final ClientSession session;
-    private final Duration timeout;
+    private final boolean prefetches;
+    private final KeyStock stock = new KeyStock();
+    private final KeySupply supply;
     private final Consumer<PrefetchedKeys> onClose;
+    private final AtomicLong holders = new AtomicLong(1);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    private volatile @Nullable KeyBuffer current;
-    private volatile CompletableFuture<Void> stateChange = new CompletableFuture<>();
+    private volatile boolean isReviewDue;
     private volatile boolean closed;
 
-    private final Object bufferLock = new Object();
-    /** Guarded by {@link #bufferLock}, like every change of {@link #current}. */
-    private @Nullable KeyBuffer reserve;
-
-    private final KeySetSizing sizing = new KeySetSizing();
-    private boolean fetching;
-
-    public PrefetchedKeys(
-            String name,
-            EventLoop loop,
-            BlockingCalls blocking,
-            ClientSession session,
-            Duration timeout,
-            Consumer<PrefetchedKeys> onClose) {
+    PrefetchedKeys(String name, @Nullable Duration reserve, KeyContext context, Consumer<PrefetchedKeys> onClose) {
         this.name = name;
-        this.loop = loop;
-        this.blocking = blocking;
-        this.session = session;
-        this.timeout = timeout;
+        this.context = context;
+        this.loop = context.loop();
+        this.prefetches = reserve == null || !reserve.isZero();
+        this.supply = new KeySupply(name, reserve, stock, context);
         this.onClose = onClose;
-        loop.execute(() -> session.addListener(this));
+        loop.execute(() -> context.session().addListener(this));
     }
 
     @Override
@@ -87,191 +67,168 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
     // ---- taking numbers ---------------------------------------------------------------------------------------------
 
     @Override
+    public long nextLong() {
+        KeyBuffer buffer = stock.current();
+        if (buffer != null) {
+            long index = claim(buffer);
+            if (index >= 0) {
+                return buffer.longKey(index);
+            }
+        }
+        return awaitKey(context.timeout()).toLong();
+    }
+
+    @Override
     public Key next() {
-        return next(timeout);
+        return next(context.timeout());
     }
 
     @Override
     public Key next(Duration limit) {
         Objects.requireNonNull(limit, "timeout");
         Key key = poll();
-        return key == null ? await(limit) : key;
-    }
-
-    /** Returns an available number; null if there is none. */
-    private @Nullable Key poll() {
-        KeyBuffer buffer = current;
-        if (buffer == null) {
-            return null;
-        }
-        long index = buffer.claim();
-        if (index == buffer.middle()) {
-            loop.execute(this::fetch);
-        }
-        return index >= 0 && buffer.isValid(loop.nanoTime()) ? buffer.key(index) : null;
+        return key == null ? awaitKey(limit) : key;
     }
 
     /** Like {@link #next}, without waiting. If no number is available, it returns null and fetches a set. */
     public @Nullable Key tryNext() {
+        return hasStockOrFetches() ? poll() : null;
+    }
+
+    @Override
+    public void prefetch() {
         checkOpen();
-        Key key = activateBuffer() ? poll() : null;
-        if (key == null) {
-            loop.execute(this::fetch);
-        }
-        return key;
-    }
-
-    private Key await(Duration limit) {
-        long deadline = loop.nanoTime() + limit.toNanos();
-        while (true) {
-            CompletableFuture<Void> next = stateChange;
-            Key key = tryNext();
-            if (key != null) {
-                return key;
-            }
-            if (loop.inLoop()) {
-                throw new IllegalStateException(
-                        "no prefetched number is available, and waiting on the client's I/O thread would never"
-                                + " end (expected: a call from another thread)");
-            }
-            await(next, deadline - loop.nanoTime(), limit);
-        }
-    }
-
-    /**
-     * Replaces a used-up set by the reserve. Returns whether {@link #poll} can succeed, so that no number is claimed
-     * while the session may have ended.
-     */
-    private boolean activateBuffer() {
-        synchronized (bufferLock) {
-            KeyBuffer buffer = current;
-            if ((buffer == null || buffer.isExhausted()) && reserve != null) {
-                buffer = reserve;
-                buffer.markInUse(loop.nanoTime());
-                current = buffer;
-                reserve = null;
-            }
-            return buffer != null && !buffer.isExhausted() && buffer.isValid(loop.nanoTime());
-        }
-    }
-
-    private void await(CompletableFuture<Void> next, long nanos, Duration limit) {
-        try {
-            next.get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new MusterException(
-                    Reason.UNAVAILABLE, Fate.NOT_APPLIED, "interrupted while waiting for a number", 0, e);
-        } catch (TimeoutException e) {
-            throw new MusterException(
-                    Reason.UNAVAILABLE,
-                    Fate.NOT_APPLIED,
-                    "no number of keyspace " + name + " within " + limit.toMillis() + " ms" + session.lastErrorSuffix(),
-                    0,
-                    e);
-        } catch (ExecutionException e) {
-            throw Futures.withCallerStack(e.getCause() == null ? e : e.getCause());
+        if (prefetches) {
+            awaitStock(loop.nanoTime() + context.timeout().toNanos(), context.timeout());
         }
     }
 
     @Override
     public KeySet nextSet(int size) {
-        return blocking.await(nextSetAsync(size));
+        return context.blocking().await(nextSetAsync(size));
     }
 
     /** Asynchronous form of {@link #nextSet}. */
     public CompletableFuture<KeySet> nextSetAsync(int size) {
         checkOpen();
-        long deadline = loop.nanoTime() + timeout.toNanos();
-        PendingWrite write =
-                session.submit(PendingWrite.withDeadline(deadline, history -> KeyspaceMapper.nextKeySet(name, size)));
-        return Futures.forCaller(write.answer(), KeyspaceMapper::keySet);
+        return context.requests()
+                .exactSet(name, size, loop.nanoTime() + context.timeout().toNanos());
     }
 
-    // ---- fetching -------------------------------------------------------------------------------------------------
+    private @Nullable Key poll() {
+        KeyBuffer buffer = stock.current();
+        if (buffer == null) {
+            return null;
+        }
+        long index = claim(buffer);
+        return index >= 0 ? buffer.key(index) : null;
+    }
 
-    /** Fetches a set, unless one is in reserve or being fetched. */
-    private void fetch() {
-        KeyBuffer buffer;
-        synchronized (bufferLock) {
-            buffer = current;
-            if (closed || fetching || reserve != null || (buffer != null && !buffer.isHalfUsed())) {
-                return;
+    /** Returns the index of a number that the caller may use, or -1. */
+    private long claim(KeyBuffer buffer) {
+        long index = buffer.claim();
+        if (buffer.endsWithSession()) {
+            if (index == buffer.middle()) {
+                loop.execute(supply::fetch);
+            }
+            return buffer.isValid(loop.nanoTime()) ? index : -1;
+        }
+        if (!isReviewDue && prefetches) {
+            reviewSoon();
+        }
+        return index;
+    }
+
+    private void reviewSoon() {
+        isReviewDue = true;
+        loop.execute(() -> loop.schedule(REVIEW_DELAY, () -> {
+            isReviewDue = false;
+            supply.fetch();
+        }));
+    }
+
+    private boolean hasStockOrFetches() {
+        checkOpen();
+        boolean hasStock = stock.advance(loop.nanoTime());
+        if (!hasStock) {
+            loop.execute(supply::fetch);
+        }
+        return hasStock;
+    }
+
+    // ---- waiting ----------------------------------------------------------------------------------------------------
+
+    private Key awaitKey(Duration limit) {
+        long deadline = loop.nanoTime() + limit.toNanos();
+        if (!prefetches) {
+            checkOpen();
+            return await(context.requests().singleNumber(name, deadline), deadline, limit)
+                    .first();
+        }
+        while (true) {
+            awaitStock(deadline, limit);
+            Key key = poll();
+            if (key != null) {
+                return key;
             }
         }
-        if (buffer != null) {
-            sizing.halfUsedAfter(loop.nanoTime() - buffer.inUseSince());
-        }
-        request();
     }
 
-    private void request() {
-        fetching = true;
-        int requested = sizing.size();
-        PendingWrite write =
-                session.submit(PendingWrite.withoutDeadline(history -> KeyspaceMapper.nextKeySet(name, requested)));
-        Futures.whenDone(write.answer(), (result, failure) -> keySetAnswered(requested, result, failure));
-    }
-
-    private void keySetAnswered(int requested, @Nullable Result result, @Nullable Throwable failure) {
-        fetching = false;
-        if (result != null) {
-            bufferReceived(new KeyBuffer(KeyspaceMapper.keySet(result), session.validity()));
-        } else if (closed) {
-            ended.complete(null);
-        } else if (failure instanceof MusterException refusal) {
-            refused(requested, refusal);
-        } else {
-            signal(failure);
+    private void awaitStock(long deadline, Duration limit) {
+        for (CompletableFuture<Void> change = supply.nextChange(); !hasStockOrFetches(); change = supply.nextChange()) {
+            await(change, deadline, limit);
         }
     }
 
-    private void bufferReceived(KeyBuffer buffer) {
-        if (closed) {
-            returnUnused(List.of(buffer));
-            return;
+    private <T> T await(CompletableFuture<T> future, long deadline, Duration limit) {
+        if (loop.inLoop()) {
+            throw new IllegalStateException(
+                    "no prefetched number is available, and waiting on the client's I/O thread would never"
+                            + " end (expected: a call from another thread)");
         }
-        synchronized (bufferLock) {
-            if (current == null) {
-                buffer.markInUse(loop.nanoTime());
-                current = buffer;
-            } else {
-                reserve = buffer;
-            }
-        }
-        signal(null);
-    }
-
-    private void refused(int requested, MusterException refusal) {
-        if (refusal.reason() == Reason.EXHAUSTED && requested > 1) {
-            sizing.halve();
-            request();
-        } else {
-            signal(Retry.KEY_SET.follows(refusal.reason()) ? null : refusal);
+        try {
+            return future.get(Math.max(0, deadline - loop.nanoTime()), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new MusterException(
+                    Reason.UNAVAILABLE, Fate.NOT_APPLIED, "interrupted while waiting for a number", 0, e);
+        } catch (TimeoutException e) {
+            throw noNumber(limit, supply.lastFailure(), e);
+        } catch (ExecutionException e) {
+            Throwable failure = Objects.requireNonNullElse(e.getCause(), e);
+            throw KeySetRequests.isOutage(failure)
+                    ? noNumber(limit, failure, failure)
+                    : Futures.withCallerStack(failure);
         }
     }
 
-    /** Wakes all waiting callers: they check again, or fail with {@code failure}. */
-    private void signal(@Nullable Throwable failure) {
-        CompletableFuture<Void> previous = stateChange;
-        stateChange = new CompletableFuture<>();
-        if (failure == null) {
-            previous.complete(null);
-        } else {
-            previous.completeExceptionally(failure);
+    private MusterException noNumber(Duration limit, @Nullable Throwable lastFailure, Throwable cause) {
+        Reason reason = Reason.UNAVAILABLE;
+        String suffix = context.session().lastErrorSuffix();
+        if (suffix.isEmpty()
+                && lastFailure instanceof MusterException last
+                && KeySetRequests.pauseAfter(last).isPresent()) {
+            reason = last.reason() == Reason.LIMIT ? Reason.LIMIT : reason;
+            suffix = " (" + last.detail() + ")";
         }
+        String detail = "no number of keyspace " + name + " within " + limit.toMillis() + " ms" + suffix;
+        return new MusterException(reason, Fate.NOT_APPLIED, detail, 0, cause);
     }
+
+    // ---- life cycle -------------------------------------------------------------------------------------------------
 
     @Override
     public void keepAliveAcknowledged() {
-        signal(null);
+        supply.signal(null);
     }
 
-    /** The ledger shows the remaining numbers of these sets as lost. */
     @Override
     public void sessionLost() {
-        removeBuffers();
-        signal(null);
+        supply.sessionLost();
+    }
+
+    void epochSeen(long epochId) {
+        supply.epochSeen(epochId);
     }
 
     @Override
@@ -279,61 +236,44 @@ public final class PrefetchedKeys implements Keyspace, SessionListener {
         Futures.whenDone(closeAsync(), (nothing, failure) -> {});
     }
 
-    // ---- closing ----------------------------------------------------------------------------------------------------
+    /** Adds a holder. Returns false if the last one has closed the keyspace. */
+    boolean hold() {
+        return holders.getAndUpdate(count -> count > 0 ? count + 1 : count) > 0;
+    }
 
     @Override
     public void close() {
-        loop.execute(this::clientClosed);
-        blocking.awaitClosed(ended);
+        if (holders.decrementAndGet() > 0 && !closed) {
+            CompletableFuture<Void> returned = new CompletableFuture<>();
+            loop.execute(() -> returnUnused(returned));
+            context.blocking().awaitClosed(returned);
+        } else {
+            loop.execute(this::clientClosed);
+            context.blocking().awaitClosed(ended);
+        }
     }
 
     /**
-     * Returns the unused numbers to the registry. Completes when the registry has answered, or the timeout has passed.
-     * Called on the event loop.
+     * Closes the keyspace for all holders. Completes when the registry has the unused numbers, or the timeout has
+     * passed. Called on the event loop.
      */
     public CompletableFuture<Void> closeAsync() {
         if (!closed) {
             closed = true;
             onClose.accept(this);
-            session.removeListener(this);
-            loop.schedule(timeout, () -> ended.complete(null));
-            signal(null);
-            returnUnused(removeBuffers());
+            context.session().removeListener(this);
+            supply.close();
+            returnUnused(ended);
         }
         return ended;
     }
 
-    private List<KeyBuffer> removeBuffers() {
-        List<KeyBuffer> all = new ArrayList<>(2);
-        synchronized (bufferLock) {
-            if (current != null) {
-                all.add(current);
-            }
-            if (reserve != null) {
-                all.add(reserve);
-            }
-            current = null;
-            reserve = null;
-        }
-        return all;
-    }
-
-    private void returnUnused(List<KeyBuffer> buffers) {
-        List<CompletableFuture<Result>> answers = new ArrayList<>();
-        for (KeyBuffer buffer : buffers) {
-            int firstUnused = buffer.claimRemaining();
-            if (firstUnused < buffer.keys().size()) {
-                Key first = buffer.key(firstUnused);
-                answers.add(session.submit(PendingWrite.withoutDeadline(history -> KeyspaceMapper.returnKeys(
-                                name, first, buffer.keys().last())))
-                        .answer());
-            }
-        }
-        if (!fetching) {
-            Futures.whenDone(
-                    CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)),
-                    (nothing, lost) -> ended.complete(null));
-        }
+    private void returnUnused(CompletableFuture<Void> done) {
+        EventLoop.Timer timer = loop.schedule(context.timeout(), () -> done.complete(null));
+        Futures.whenDone(supply.returnUnused(), (nothing, never) -> {
+            timer.cancel();
+            done.complete(null);
+        });
     }
 
     private void checkOpen() {

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import javax.net.ssl.SSLHandshakeException;
@@ -104,7 +105,28 @@ public final class ErrorMapper {
 
     /** Converts a refusal by the registry whose fate is known from the context. */
     public static MusterException exception(Error error, Fate fate) {
-        return new MusterException(reason(error.getReason()), fate, error.getMessage(), error.getIncarnation(), null);
+        RetryLater cause = error.getReason() == Reason.REASON_LIMIT && error.getRetryAfterMillis() > 0
+                ? new RetryLater(error.getRetryAfterMillis())
+                : null;
+        return new MusterException(reason(error.getReason()), fate, error.getMessage(), error.getIncarnation(), cause);
+    }
+
+    /** Returns the time that the registry has named with a limit; empty for any other failure. */
+    public static Optional<Duration> retryAfter(Throwable failure) {
+        return failure.getCause() instanceof RetryLater later
+                ? Optional.of(Duration.ofMillis(later.millis))
+                : Optional.empty();
+    }
+
+    /** The cause of a limit that passes. */
+    private static final class RetryLater extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+        private final int millis;
+
+        RetryLater(int millis) {
+            super("try again in " + millis + " ms", null, false, false);
+            this.millis = millis;
+        }
     }
 
     /** Creates an error in the registry's form. */

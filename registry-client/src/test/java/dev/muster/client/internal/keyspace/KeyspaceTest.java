@@ -133,6 +133,20 @@ class KeyspaceTest {
     }
 
     @Test
+    void closingByAnotherHolderReturnsNumbersAndLeavesTheKeyspaceOpen() {
+        FakeSession stream = firstSet(1);
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(muster.client.keyspace("invoice")::close);
+        Request returned = stream.request();
+        assertThat(returned.getReturnKeys().getKeys()).isEqualTo(range(2, 16));
+        stream.accept(returned, 5);
+        done(closing);
+        CompletableFuture<Key> next = CompletableFuture.supplyAsync(invoices::next);
+        issue(stream, stream.request(), 101);
+
+        assertThat(done(next)).isEqualTo(Key.of(101));
+    }
+
+    @Test
     void aSetThatArrivesAfterTheEndIsReturnedWhole() {
         FakeSession stream = firstSet(1);
         take(8);

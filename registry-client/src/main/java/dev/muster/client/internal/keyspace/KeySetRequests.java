@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.keyspace;
+
+import dev.muster.client.KeySet;
+import dev.muster.client.MusterException;
+import dev.muster.client.internal.connection.UnaryCalls;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.mapping.ErrorMapper;
+import dev.muster.client.internal.mapping.Retry;
+import dev.muster.client.internal.session.ClientSession;
+import dev.muster.client.internal.session.PendingWrite;
+import dev.muster.v1.ClusterGrpc;
+import dev.muster.v1.KeyspacesGrpc;
+import dev.muster.v1.LedgerRequest;
+import dev.muster.v1.NextKeySetRequest;
+import dev.muster.v1.NextKeySetResponse;
+import dev.muster.v1.Result;
+import dev.muster.v1.StatusRequest;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * All requests of a client for key sets. Each answer has passed the {@link RepeatGuard} of its keyspace. Confined to
+ * the event loop, except for {@link #exactSet} and {@link #singleNumber}.
+ */
+final class KeySetRequests {
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+    private final EventLoop loop;
+    private final ClientSession session;
+    private final UnaryCalls calls;
+    private final Map<String, RepeatGuard> guards = new HashMap<>();
+
+    KeySetRequests(EventLoop loop, ClientSession session, UnaryCalls calls) {
+        this.loop = loop;
+        this.session = session;
+        this.calls = calls;
+    }
+
+    /** Asks for a set that the session holds, and waits as long as the session exists. */
+    CompletableFuture<NextKeySetResponse> inSession(String name, int size) {
+        return guarded(
+                name, () -> submit(PendingWrite.withoutDeadline(history -> KeyspaceMapper.nextKeySet(name, size))));
+    }
+
+    /** Asks without an idempotency key: a second execution only leaves a gap, while a key would replay a refusal. */
+    CompletableFuture<NextKeySetResponse> outsideSession(NextKeySetRequest request) {
+        return guarded(
+                request.getKeyspace(), () -> calls.writes().idempotent(KeyspacesGrpc.getNextKeySetMethod(), request));
+    }
+
+    /** Asks for a set in the session. Waits for the ceiling of the keyspace until the deadline. */
+    CompletableFuture<KeySet> exactSet(String name, int size, long deadline) {
+        PendingWrite.RequestFactory request = history -> KeyspaceMapper.nextKeySet(name, size);
+        return repeat(
+                () -> guarded(name, () -> submit(PendingWrite.withDeadline(deadline, request))),
+                ErrorMapper::retryAfter,
+                deadline);
+    }
+
+    /** Asks for one number outside the session. Begins no retry after the deadline. */
+    CompletableFuture<KeySet> singleNumber(String name, long deadline) {
+        NextKeySetRequest request =
+                NextKeySetRequest.newBuilder().setKeyspace(name).setSize(1).build();
+        return repeat(() -> outsideSession(request), KeySetRequests::pauseAfter, deadline);
+    }
+
+    /** Lets the client see the epoch of the cluster, which a refusal does not name. */
+    void askForEpoch() {
+        Futures.whenDone(
+                calls.read(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()), (status, failure) -> {});
+    }
+
+    /** Returns the time after which another request may succeed; empty if the failure is final. */
+    static Optional<Duration> pauseAfter(Throwable failure) {
+        return isOutage(failure) ? Optional.of(RETRY_PAUSE) : ErrorMapper.retryAfter(failure);
+    }
+
+    static boolean isOutage(Throwable failure) {
+        return failure instanceof MusterException known && Retry.KEY_SET.follows(known.reason());
+    }
+
+    private CompletableFuture<NextKeySetResponse> submit(PendingWrite write) {
+        return session.submit(write).answer().thenApply(Result::getNextKeySet);
+    }
+
+    /** While the guard refuses, the client only reads: further sets would raise the mark until it looks safe. */
+    private CompletableFuture<NextKeySetResponse> guarded(
+            String name, Supplier<CompletableFuture<NextKeySetResponse>> request) {
+        RepeatGuard guard = guards.get(name);
+        if (guard != null && guard.isRefusing()) {
+            LedgerRequest read =
+                    LedgerRequest.newBuilder().setKeyspace(name).setPageSize(1).build();
+            return calls.read(KeyspacesGrpc.getLedgerMethod(), read)
+                    .thenAccept(guard::check)
+                    .thenCompose(nothing -> guarded(name, request));
+        }
+        return request.get()
+                .thenCompose(answer ->
+                        admits(name, answer) ? CompletableFuture.completedFuture(answer) : guarded(name, request));
+    }
+
+    private boolean admits(String name, NextKeySetResponse answer) {
+        return !answer.hasKeys()
+                || guards.computeIfAbsent(name, absent -> new RepeatGuard())
+                        .admits(
+                                KeyspaceMapper.keySet(answer.getKeys()),
+                                answer.getHeader().getEpochId());
+    }
+
+    private CompletableFuture<KeySet> repeat(
+            Supplier<CompletableFuture<NextKeySetResponse>> request,
+            Function<Throwable, Optional<Duration>> pauses,
+            long deadline) {
+        CompletableFuture<NextKeySetResponse> result = new CompletableFuture<>();
+        loop.execute(new Runnable() {
+            @Override
+            public void run() {
+                Futures.whenDone(request.get(), (answer, failure) -> {
+                    if (failure == null) {
+                        result.complete(Objects.requireNonNull(answer));
+                        return;
+                    }
+                    pauses.apply(failure)
+                            .filter(pause -> pause.toNanos() < deadline - loop.nanoTime())
+                            .ifPresentOrElse(
+                                    pause -> loop.schedule(pause, this), () -> result.completeExceptionally(failure));
+                });
+            }
+        });
+        return Futures.forCaller(result, answer -> KeyspaceMapper.keySet(answer.getKeys()));
+    }
+}

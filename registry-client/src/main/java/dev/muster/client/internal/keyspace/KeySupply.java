@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.keyspace;
+
+import dev.muster.client.KeySet;
+import dev.muster.client.MusterException.Reason;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.loop.Futures;
+import dev.muster.client.internal.session.ClientSession;
+import dev.muster.client.internal.session.PendingWrite;
+import dev.muster.v1.NextKeySetRequest;
+import dev.muster.v1.NextKeySetResponse;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a {@link KeyStock} filled, with one request at a time, in one of two ways.
+ *
+ * <ul>
+ *   <li>Without a reserve, the session holds up to two sets of the {@link KeySetSizing}. They are dropped with the
+ *       session, before a set of the next one arrives.
+ *   <li>A reserve follows the {@link ReserveSizing} and needs no session. Without a rate, it is dropped with its epoch.
+ * </ul>
+ *
+ * <p>Only callers that take numbers cause requests. Confined to the event loop, except for {@link #nextChange} and
+ * {@link #lastFailure}.
+ */
+final class KeySupply {
+    private static final Duration DEFAULT_RESERVE = Duration.ofMinutes(10);
+    private static final Logger LOG = LoggerFactory.getLogger(KeySupply.class);
+
+    private final String name;
+    private final EventLoop loop;
+    private final ClientSession session;
+    private final KeySetRequests requests;
+    private final KeyStock stock;
+    private final KeySetSizing sessionSizing = new KeySetSizing();
+    private final ReserveSizing reserveSizing;
+
+    private volatile CompletableFuture<Void> nextChange = new CompletableFuture<>();
+    private volatile @Nullable Throwable lastFailure;
+
+    /** Whether the application has asked for a reserve, and the cluster has not refused that. */
+    private boolean wantsReserve;
+
+    private boolean hasRate;
+    private boolean fetching;
+    private boolean closed;
+    /** Completes when the last request in the session is answered, and its set is in the stock. */
+    private CompletableFuture<?> sessionRequest = CompletableFuture.completedFuture(null);
+
+    KeySupply(String name, @Nullable Duration reserve, KeyStock stock, KeyContext context) {
+        this.name = name;
+        this.stock = stock;
+        this.loop = context.loop();
+        this.session = context.session();
+        this.requests = context.requests();
+        this.wantsReserve = reserve != null;
+        this.reserveSizing = new ReserveSizing(Objects.requireNonNullElse(reserve, DEFAULT_RESERVE));
+    }
+
+    /** Completes when a waiting caller should check again, and fails if the registry refuses numbers. */
+    CompletableFuture<Void> nextChange() {
+        return nextChange;
+    }
+
+    /** Returns why the last request failed; null if it has succeeded. */
+    @Nullable
+    Throwable lastFailure() {
+        return lastFailure;
+    }
+
+    /** Fetches a set, if one is due and none is being fetched. */
+    void fetch() {
+        KeyStock.Level level = measure();
+        if (closed || fetching) {
+            return;
+        }
+        KeyBuffer current = stock.current();
+        if (wantsReserve || hasRate) {
+            refillReserve(reserveSizing.wanted(), level.remaining());
+        } else if (current == null) {
+            requestInSession(sessionSizing.size());
+        } else if (level.sets() == 1 && current.isHalfUsed()) {
+            sessionSizing.halfUsedAfter(loop.nanoTime() - current.inUseSince());
+            requestInSession(sessionSizing.size());
+        }
+    }
+
+    private KeyStock.Level measure() {
+        KeyStock.Level level = stock.level();
+        reserveSizing.measure(level, loop.nanoTime());
+        return level;
+    }
+
+    private void requestInSession(int size) {
+        fetching = true;
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        sessionRequest = answered;
+        Futures.whenDone(requests.inSession(name, size), (answer, failure) -> {
+            if (answer != null) {
+                received(answer, true);
+            } else if (failure != null && !closed) {
+                refusedInSession(size, failure);
+            }
+            answered.complete(null);
+        });
+    }
+
+    private void refusedInSession(int size, Throwable failure) {
+        if (KeySetRequests.isOutage(failure)) {
+            // The next session waits for the registry.
+            finish(null);
+        } else if (size > 1 && Futures.hasReason(failure, Reason.EXHAUSTED)) {
+            sessionSizing.halve();
+            requestInSession(sessionSizing.size());
+        } else if (size > 1 && KeySetRequests.pauseAfter(failure).isPresent()) {
+            // The ceiling allows one number much sooner.
+            requestInSession(1);
+        } else {
+            failed(failure);
+        }
+    }
+
+    private void refillReserve(int wanted, long remaining) {
+        if (wanted == 0) {
+            return;
+        }
+        fetching = true;
+        NextKeySetRequest request = NextKeySetRequest.newBuilder()
+                .setKeyspace(name)
+                .setSize(remaining == 0 ? 1 : 0)
+                .setUpTo(wanted)
+                .setInReserve(remaining)
+                .build();
+        Futures.whenDone(requests.outsideSession(request), (answer, failure) -> {
+            if (answer != null) {
+                received(answer, false);
+            } else if (failure != null && !closed) {
+                refillRefused(failure);
+            }
+            if (answer == null
+                    || !answer.hasKeys()
+                    || KeyspaceMapper.keySet(answer.getKeys()).size() < wanted) {
+                reserveSizing.gotLess();
+            }
+        });
+    }
+
+    private void refillRefused(Throwable failure) {
+        if (Futures.hasReason(failure, Reason.UNSUPPORTED)) {
+            LOG.warn("keyspace {} has no reserve, because the cluster is below feature level 6", name);
+            wantsReserve = false;
+            hasRate = false;
+            finish(null);
+            return;
+        }
+        if (stock.level().remaining() > 0 && !KeySetRequests.isOutage(failure)) {
+            if (lastFailure == null || KeySetRequests.isOutage(lastFailure)) {
+                LOG.warn("the reserve of keyspace {} cannot be refilled: {}", name, failure.getMessage());
+            }
+            requests.askForEpoch();
+        }
+        failed(failure);
+    }
+
+    private void received(NextKeySetResponse answer, boolean inSession) {
+        long epoch = answer.getHeader().getEpochId();
+        epochSeen(epoch);
+        hasRate = answer.getRate() > 0;
+        if (answer.hasKeys()) {
+            KeySet keys = KeyspaceMapper.keySet(answer.getKeys());
+            if (inSession && !hasRate) {
+                stock.add(new KeyBuffer(keys, session.validity()), loop.nanoTime());
+            } else {
+                // In an outage, a set of the session would block the reserve behind it.
+                stock.drop(KeyBuffer::endsWithSession, loop.nanoTime());
+                stock.add(
+                        new KeyBuffer(keys, hasRate ? OptionalLong.empty() : OptionalLong.of(epoch)), loop.nanoTime());
+            }
+        }
+        measure();
+        lastFailure = null;
+        finish(null);
+    }
+
+    private void failed(Throwable failure) {
+        lastFailure = failure;
+        KeySetRequests.pauseAfter(failure)
+                .ifPresentOrElse(pause -> loop.schedule(pause, () -> finish(null)), () -> finish(failure));
+    }
+
+    private void finish(@Nullable Throwable failure) {
+        fetching = false;
+        signal(failure);
+    }
+
+    /** Wakes all waiting callers: they check again, or fail with {@code failure}. */
+    void signal(@Nullable Throwable failure) {
+        CompletableFuture<Void> previous = nextChange;
+        nextChange = new CompletableFuture<>();
+        if (failure == null) {
+            previous.complete(null);
+        } else {
+            previous.completeExceptionally(failure);
+        }
+    }
+
+    void epochSeen(long epochId) {
+        stock.drop(buffer -> buffer.isUnsafeIn(epochId), loop.nanoTime());
+    }
+
+    /** The ledger shows the remaining numbers of the session as lost. */
+    void sessionLost() {
+        stock.drop(KeyBuffer::endsWithSession, loop.nanoTime());
+        signal(null);
+    }
+
+    /** Gives back the unused numbers of the session; after {@link #close} also those on their way. Never fails. */
+    CompletableFuture<Void> returnUnused() {
+        CompletableFuture<Void> returned = returnStock();
+        return closed
+                ? CompletableFuture.allOf(returned, sessionRequest.thenCompose(answered -> returnStock()))
+                : returned;
+    }
+
+    private CompletableFuture<Void> returnStock() {
+        return CompletableFuture.allOf(stock.drop(KeyBuffer::endsWithSession, loop.nanoTime()).stream()
+                .map(keys -> PendingWrite.withoutDeadline(
+                        history -> KeyspaceMapper.returnKeys(name, keys.first(), keys.last())))
+                .map(write -> session.submit(write).answer().handle((result, lost) -> true))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    void close() {
+        closed = true;
+        stock.close();
+        signal(null);
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.keyspace;
+
+import dev.muster.client.internal.connection.HomeCluster;
+import dev.muster.client.internal.connection.UnaryCalls;
+import dev.muster.client.internal.loop.BlockingCalls;
+import dev.muster.client.internal.loop.EventLoop;
+import dev.muster.client.internal.session.ClientSession;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
+
+/** The keyspaces from which a client takes numbers. Thread-safe, except for the methods that the event loop calls. */
+public final class OpenKeyspaces implements HomeCluster.Listener {
+    private static final Duration MAX_RESERVE = Duration.ofDays(1);
+
+    private final KeyContext context;
+    private final ConcurrentMap<Id, PrefetchedKeys> open = new ConcurrentHashMap<>();
+
+    private record Id(String name, @Nullable Duration reserve) {}
+
+    public OpenKeyspaces(
+            EventLoop loop, BlockingCalls blocking, ClientSession session, UnaryCalls calls, Duration timeout) {
+        context = new KeyContext(loop, blocking, session, new KeySetRequests(loop, session, calls), timeout);
+    }
+
+    /** Returns the keyspace for a further holder. Without {@code reserve}, only a keyspace with a rate has one. */
+    public PrefetchedKeys hold(String name, @Nullable Duration reserve) {
+        if (reserve != null && (reserve.isNegative() || reserve.compareTo(MAX_RESERVE) > 0)) {
+            throw new IllegalArgumentException("reserve: " + reserve + " (expected: 0 to 24 hours)");
+        }
+        return open.compute(
+                new Id(name, reserve),
+                (id, known) -> known != null && known.hold()
+                        ? known
+                        : new PrefetchedKeys(name, reserve, context, keys -> open.remove(id, keys)));
+    }
+
+    public List<String> names() {
+        return open.keySet().stream().map(Id::name).distinct().sorted().toList();
+    }
+
+    /** The session reports its own end, and {@link #epochSeen} the next cluster. */
+    @Override
+    public void clusterLeft(String reason) {}
+
+    @Override
+    public void epochSeen(long epochId) {
+        open.values().forEach(keys -> keys.epochSeen(epochId));
+    }
+
+    /** Closes all keyspaces. Called on the event loop. */
+    public CompletableFuture<Void> closeAsync() {
+        return CompletableFuture.allOf(List.copyOf(open.values()).stream()
+                .map(PrefetchedKeys::closeAsync)
+                .toArray(CompletableFuture[]::new));
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.client.internal.keyspace;
+
+import java.time.Duration;
+
+/**
+ * Measures the use of a keyspace, and decides when and by how much its reserve is refilled. The measurement covers only
+ * seconds, so that the reserve follows a rising load at once. After a peak the stock simply lasts longer. Confined to
+ * the event loop.
+ */
+final class ReserveSizing {
+    /** The largest set that the registry issues for a reserve. */
+    static final int MAX_SIZE = 1 << 30;
+
+    static final int MAX_SETS = 256;
+    static final Duration SCARCITY_PAUSE = Duration.ofSeconds(5);
+
+    private static final double REFILL_BELOW = 0.9;
+    private static final long MIN_WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long MAX_WINDOW_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private final long reserveNanos;
+    private KeyStock.Level level = new KeyStock.Level(0, 0, 0);
+    private long measuredNanos;
+    private long windowNanos;
+    /** The first number does not count, because it says nothing about a rate. */
+    private double takenInWindow = -1;
+
+    private long scarceNanos;
+    private long stockWhenScarce = Long.MAX_VALUE;
+
+    ReserveSizing(Duration reserve) {
+        reserveNanos = reserve.toNanos();
+    }
+
+    /** Records the level. Time without stock does not count, because nobody could take a number then. */
+    void measure(KeyStock.Level next, long nowNanos) {
+        takenInWindow += (double) (next.taken() - level.taken());
+        if (level.remaining() > 0) {
+            windowNanos += nowNanos - measuredNanos;
+        }
+        if (windowNanos > MAX_WINDOW_NANOS) {
+            takenInWindow *= (double) MAX_WINDOW_NANOS / windowNanos;
+            windowNanos = MAX_WINDOW_NANOS;
+        }
+        level = next;
+        measuredNanos = nowNanos;
+    }
+
+    /** Returns how many numbers to ask for at the last measurement; 0 for no request. */
+    int wanted() {
+        double use = takenInWindow * reserveNanos / Math.max(MIN_WINDOW_NANOS, windowNanos);
+        long target = Math.max(reserveNanos == 0 ? 1 : KeySetSizing.MIN_SIZE, (long) use);
+        long stock = level.remaining();
+        boolean pauses = stock > stockWhenScarce / 2 && measuredNanos - scarceNanos < SCARCITY_PAUSE.toNanos();
+        boolean isFull = stock >= target * REFILL_BELOW || level.sets() >= MAX_SETS;
+        return pauses || isFull ? 0 : (int) Math.min(MAX_SIZE, target - stock);
+    }
+
+    /** Pauses the refills because the registry gave less than was wanted, at most until half of the stock is used. */
+    void gotLess() {
+        scarceNanos = measuredNanos;
+        stockWhenScarce = level.remaining();
+    }
+}
