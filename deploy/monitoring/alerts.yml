@@ -280,6 +280,33 @@ groups:
           summary: "{{ $labels.job }} has {{ $value }} health checks that do not pass ({{ $labels.state }})."
           description: "'muster doctor' names the instances and the reasons. Remove an instance whose program was given up."
 
+      - alert: MusterKeyspaceRefuses
+        expr: max by (job, state) (muster_keyspaces{state=~"closed|exhausted"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          manual: docs/using/numbers.md#warnings
+          summary: "{{ $labels.job }} has {{ $value }} keyspaces that issue no numbers ({{ $labels.state }})."
+          description: "'muster keys ls' names them. Resume them, raise their maximum, or retire those that nobody needs."
+
+      - alert: MusterKeyspaceAlmostFull
+        expr: max by (job, state) (muster_keyspaces{state=~"nearly_exhausted|high_ceiling"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/using/numbers.md#warnings
+          summary: "{{ $labels.job }} has {{ $value }} keyspaces near their end ({{ $labels.state }})."
+          description: "'muster keys ls' names them. Raise their maximum, or move to wider keyspaces."
+
+      - alert: MusterKeyspaceThrottled
+        expr: max by (job, state) (muster_keyspaces{state="throttled"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          manual: docs/using/numbers.md#warnings
+          summary: "{{ $labels.job }} has {{ $value }} keyspaces whose callers wait for numbers."
+          description: "'muster keys ls' names them. Raise the rate with 'muster keys update', and save a new backup."
+
       # Compares with the value 10 minutes ago. If no node was reached then, with the last one before. Instances that have left
       # during maintenance since then do not count.
       - alert: MusterInstancesDropped

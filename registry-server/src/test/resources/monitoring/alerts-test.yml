@@ -405,3 +405,23 @@ tests:
         eval_time: 50m
         exp_samples:
           - {labels: '{alertname="MusterServiceGone"}', value: 1}
+
+  - name: keyspaces refuse, run out or stay throttled; the wait after a restore is no alert
+    interval: 1m
+    input_series:
+      - {series: 'muster_build_info{job="m", instance="a"}', values: '1x60'}
+      - {series: 'muster_keyspaces{job="m", instance="a", state="open"}', values: '5x60'}
+      - {series: 'muster_keyspaces{job="m", instance="a", state="throttled"}', values: '1 1 0x18 1x39'}
+      - {series: 'muster_keyspaces{job="m", instance="a", state="closed"}', values: '0x20 1x39'}
+      - {series: 'muster_keyspaces{job="m", instance="a", state="exhausted"}', values: '0x20 1x39'}
+      - {series: 'muster_keyspaces{job="m", instance="a", state="nearly_exhausted"}', values: '0x20 1x39'}
+      - {series: 'muster_keyspaces{job="m", instance="a", state="high_ceiling"}', values: '0x20 1x39'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 1m, exp_samples: []}
+      - {expr: ALERTS, eval_time: 18m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="MusterKeyspaceRefuses"}', value: 2}
+          - {labels: '{alertname="MusterKeyspaceAlmostFull"}', value: 2}
+          - {labels: '{alertname="MusterKeyspaceThrottled"}', value: 1}

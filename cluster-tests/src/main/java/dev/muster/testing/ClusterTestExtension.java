@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Provides the cluster of a {@link ClusterTest} and verifies it after each test. A test reuses the running cluster if its
- * configuration is equal and no test has failed on it. A cluster of processes ends with its class, because other JVMs
- * wait for its {@link ProcessLock}. The last embedded cluster ends with the JVM. Supports one test at a time.
+ * configuration is equal and no test has failed on it or restored it. A cluster of processes ends with its class,
+ * because other JVMs wait for its {@link ProcessLock}. The last embedded cluster ends with the JVM.
+ * Supports one test at a time.
  */
 final class ClusterTestExtension implements AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTestExtension.class);
@@ -97,7 +98,9 @@ final class ClusterTestExtension implements AfterEachCallback, AfterAllCallback,
 
     private static Running clusterWith(ClusterTest configuration) {
         Running now = running;
-        if (now != null && now.configuration().equals(configuration)) {
+        if (now != null
+                && now.configuration().equals(configuration)
+                && !now.cluster().wasRestored()) {
             return now;
         }
         if (now != null) {

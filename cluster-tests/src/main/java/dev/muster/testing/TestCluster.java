@@ -53,6 +53,8 @@ public final class TestCluster implements AutoCloseable {
     private final Builder configuration;
     private final Optional<TestCertificates> certificates;
     /** Added nodes follow the initial ones. */
+    private volatile boolean wasRestored;
+
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
 
     private int createdNodes;
@@ -318,9 +320,15 @@ public final class TestCluster implements AutoCloseable {
 
     /** Restores a backup into all nodes, starts them and waits until they serve. The nodes must be down. */
     public void restore(Path backup) {
+        wasRestored = true;
         nodes.forEach(node -> node.restore(backup));
         nodes.forEach(TestNode::start);
         awaitReady();
+    }
+
+    /** Whether {@link #restore} was called, after which new keyspaces begin closed. */
+    boolean wasRestored() {
+        return wasRestored;
     }
 
     /** Returns the folder with all files of the cluster. */

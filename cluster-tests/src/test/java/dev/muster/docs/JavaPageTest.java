@@ -45,6 +45,16 @@ final class JavaPageTest {
     }
 
     @Test
+    void aKeyspaceContinuesAboveASequence() throws IOException, ReflectiveOperationException {
+        String example = Document.of("docs/using/numbers.md").blocks("java").get(2);
+        try (MusterTestServer registry = MusterTestServer.start()) {
+            JavaLines lines = JavaLines.compile(folder, example.replace("127.0.0.1:7440", registry.endpoint()));
+
+            assertThat(lines.run()).contains("order 5000000");
+        }
+    }
+
+    @Test
     void maintenanceStartsAndEnds() throws IOException, ReflectiveOperationException {
         try (MusterTestServer registry = MusterTestServer.start()) {
             String example = examples.get(4).replace("127.0.0.1:7440", registry.endpoint());

@@ -69,7 +69,10 @@ public enum EventType {
     KEEPER_LOST,
     /** A lost keeper sends keep-alives again. */
     KEEPER_BACK,
-    /** A type that has no constant here; {@link RegistryEvent#kind()} contains its name. */
+    /**
+     * A type that has no constant here; {@link RegistryEvent#kind()} contains its name. A query for this type selects
+     * those that the client's release knows: {@code KEYSPACE_CHANGED}, which needs nodes of 0.6.0.
+     */
     UNKNOWN,
     /** Somebody knows that an instance is lost, so it no longer counts as a loss. */
     LOSS_ACKNOWLEDGED,

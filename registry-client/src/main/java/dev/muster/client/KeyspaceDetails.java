@@ -38,12 +38,12 @@ public record KeyspaceDetails(KeyspaceInfo info, Optional<KeyspaceRate> rate, bo
         if (info.next().isEmpty()) {
             return Optional.of("is exhausted" + moreRoom);
         }
+        if (usedShare() >= NEARLY_USED_UP) {
+            return Optional.of("has used " + (int) (100 * usedShare()) + " % of its numbers" + moreRoom);
+        }
         if (rate.isPresent() && rate.get().throttled()) {
             return Optional.of("is throttled to " + rate.get().perSecond()
                     + " numbers a second; if that lasts, raise the rate with " + update + " --rate NUMBER'");
-        }
-        if (usedShare() >= NEARLY_USED_UP) {
-            return Optional.of("has used " + (int) (100 * usedShare()) + " % of its numbers" + moreRoom);
         }
         if (rate.isPresent() && rate.get().safePoint().isEmpty()) {
             return Optional.of("would be closed by a restore, because its ceiling has reached its maximum" + moreRoom);

@@ -60,6 +60,18 @@ final class ConsoleNavigationTest {
     }
 
     @Test
+    void theTopLineLeadsToAKeyspaceThatIsNearlyUsedUp(TestCluster cluster) throws Exception {
+        ConsoleTest.send(cluster.node(1), "PUT", "/v1/keyspaces/ticket", "{\"start\":\"900\",\"max\":\"999\"}");
+        ConsoleTest.send(cluster.node(1), "POST", "/v1/keyspaces/ticket/advance", "{\"to\":\"999\"}");
+        Browser browser = open(cluster, "events?types=keyspace-changed");
+        browser.awaitTrue("document.querySelector('tbody')?.innerText.includes('keyspace changed')");
+        browser.awaitTrue("document.querySelector('.health:not(.ok)')?.innerText.includes('Keyspace ticket')");
+        browser.click("Keyspace ticket: nearly used up.");
+        browser.awaitTrue("/ticket.*nearly used up.*99%/s.test(document.querySelector('tbody tr')?.innerText)");
+        cluster.client().keyspaces().retire("ticket");
+    }
+
+    @Test
     void lanesEnlargeTheChosenMoment(TestCluster cluster) {
         Instant moment = Instant.now().minus(Duration.ofMinutes(20));
         Browser browser = open(cluster, "services/default/app-1?at=" + moment);

@@ -3,11 +3,15 @@ package dev.muster.backup;
 
 import dev.muster.core.RegistryState;
 import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.keyspace.Ceiling;
 import dev.muster.core.keyspace.Keyspace;
+import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.internal.v1.SnapshotHeader;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The contents of a backup. Immutable.
@@ -24,8 +28,8 @@ import java.util.List;
  * @param instances the number of instances
  * @param sessions the number of sessions
  * @param keyspaces the number of keyspaces
- * @param narrowKeyspaces the names of keyspaces without an epoch field, which a restore closes until an operator
- *     resumes them
+ * @param narrowKeyspaces the names of keyspaces without an epoch field
+ * @param continuesUntil for those of them that are open and have a rate, the time from which a restore closes them
  * @param firstEvent the sequence of the oldest included event
  * @param lastEvent the sequence of the newest event
  * @param stateHash the state hash at that revision
@@ -45,6 +49,7 @@ public record BackupSummary(
         int sessions,
         int keyspaces,
         List<String> narrowKeyspaces,
+        Map<String, Instant> continuesUntil,
         long firstEvent,
         long lastEvent,
         long stateHash,
@@ -52,6 +57,20 @@ public record BackupSummary(
 
     public BackupSummary {
         narrowKeyspaces = List.copyOf(narrowKeyspaces);
+        continuesUntil = Map.copyOf(continuesUntil);
+    }
+
+    /** The keyspaces that a restore at this time closes until an operator resumes them. */
+    public List<String> closedKeyspaces(Instant now) {
+        boolean isClockBehind = now.plusMillis(Ceiling.CLOCK_MARGIN_MILLIS).isBefore(time);
+        return narrowKeyspaces.stream()
+                .filter(name -> isClockBehind || !now.isBefore(continuesUntil.getOrDefault(name, Instant.MIN)))
+                .toList();
+    }
+
+    /** Whether new narrow keyspaces begin closed after a restore. */
+    public boolean closesNewKeyspaces() {
+        return featureLevel >= Keyspaces.FEATURE_LEVEL;
     }
 
     static BackupSummary of(SnapshotHeader header, RegistryState state, long bytes) {
@@ -60,9 +79,17 @@ public record BackupSummary(
             services += service.instances().iterator().hasNext() ? 1 : 0;
         }
         List<String> narrow = new ArrayList<>();
+        Map<String, Instant> continuesUntil = new HashMap<>();
         for (Keyspace keyspace : state.keyspaces().all()) {
             if (!keyspace.spec().hasEpochField()) {
                 narrow.add(keyspace.spec().name());
+            }
+            Ceiling ceiling = keyspace.spec().ceiling();
+            if (ceiling != null
+                    && keyspace.recover(state.epochId()) != null
+                    && keyspace.safePoint(state.clockMillis()) != null) {
+                long end = ceiling.reaches(keyspace.spec().max().plus(1)) - Ceiling.CLOCK_MARGIN_MILLIS;
+                continuesUntil.put(keyspace.spec().name(), Instant.ofEpochMilli(end));
             }
         }
         return new BackupSummary(
@@ -79,6 +106,7 @@ public record BackupSummary(
                 state.sessions().size(),
                 state.keyspaces().size(),
                 narrow,
+                continuesUntil,
                 state.events().firstSequence(),
                 state.events().lastSequence(),
                 state.stateHash(),

@@ -4,10 +4,13 @@ package dev.muster.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.muster.internal.v1.Command;
+import dev.muster.v1.CreateKeyspaceRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +39,24 @@ final class RestoreTest {
         assertThat(Files.readAllBytes(data.resolve("restore"))).isEqualTo(encoded);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)))
                 .isEqualTo("rwx------");
+    }
+
+    @Test
+    void aKeyspaceWithARateClosesOnlyBeyondItsMaximumOrWithASlowClock() throws IOException {
+        TestRegistry registry = TestRegistry.withSampleData();
+        registry.apply(Command.newBuilder()
+                .setCreateKeyspace(CreateKeyspaceRequest.newBuilder()
+                        .setName("order")
+                        .setWidth(31)
+                        .setRate(1_000)));
+
+        BackupSummary restored = Restore.into(data, Files.write(backup, registry.encoded()));
+
+        assertThat(restored.closedKeyspaces(restored.time().plus(Duration.ofDays(23))))
+                .containsExactly("invoice");
+        assertThat(restored.closedKeyspaces(restored.time().plus(Duration.ofDays(24))))
+                .contains("order");
+        assertThat(restored.closedKeyspaces(restored.time().minusSeconds(6))).contains("order");
     }
 
     @Test

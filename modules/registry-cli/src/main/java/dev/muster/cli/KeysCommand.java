@@ -6,6 +6,7 @@ import dev.muster.cli.context.ClusterAvailability;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.context.SinceArgument;
+import dev.muster.cli.output.JsonFields;
 import dev.muster.cli.output.KeySetView;
 import dev.muster.cli.output.KeyspaceView;
 import dev.muster.cli.output.LedgerView;
@@ -13,21 +14,35 @@ import dev.muster.cli.output.Output;
 import dev.muster.client.Key;
 import dev.muster.client.KeyLedger;
 import dev.muster.client.KeySet;
+import dev.muster.client.KeyspaceDefinition;
+import dev.muster.client.KeyspaceDetails;
 import dev.muster.client.KeyspaceInfo;
+import dev.muster.client.KeyspaceOverview;
 import dev.muster.client.KeyspaceSpec;
+import dev.muster.client.KeyspaceUpdate;
+import dev.muster.client.Keyspaces;
+import dev.muster.client.MusterException;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code muster keys}: issues unique numbers and shows the ledger of a keyspace. */
+/** {@code muster keys}: issues unique numbers and administers keyspaces. */
 @Command(name = "keys", addMethodSubcommands = false, header = "Issues unique numbers.")
 final class KeysCommand {
     private static final String NAME_HELP = "The keyspace.";
+    private static final String UNCONFIRMED = "nothing was changed: repeat the command with --yes";
+    private static final String NEW_BACKUP =
+            "save a new backup now ('muster backup save FILE'): older ones lack this change, "
+                    + "so their restore can issue numbers twice";
+    private static final String SAFE_NUMBER = "above all key sets and reserves that were handed out, "
+            + "which can be far above the number that was used last";
+    private static final int MIN_WIDTH_WITH_EPOCH = 96;
 
     private final Context context;
 
@@ -38,16 +53,15 @@ final class KeysCommand {
     @Command(
             name = "create",
             header = "Creates a keyspace.",
-            description = "Numbers of 96 bits or more contain the epoch of the cluster, so that their keyspace "
-                    + "stays open after a restore. A restore closes keyspaces of fewer bits. The command "
-                    + "succeeds if the same keyspace exists already.")
+            description = "A keyspace continues by itself after a restore if it has a rate, or 96 bits or more. "
+                    + "A restore closes other keyspaces. The command succeeds if the same keyspace exists already.")
     int create(
             @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(
                             names = "--width",
                             paramLabel = "BITS",
                             defaultValue = "" + KeyspaceSpec.DEFAULT_WIDTH,
-                            description = "Bits of a number, 32 to 128. Default: 63, which fits a long.")
+                            description = "Bits of a number, 31 to 128. Default: 63, which fits a long.")
                     int width,
             @Option(
                             names = "--start",
@@ -60,10 +74,19 @@ final class KeysCommand {
                             paramLabel = "NUMBER",
                             description = "The last number. Default: the highest one of the width.")
                     @Nullable
-                    Key max) {
+                    Key max,
+            @Mixin RateOptions rate,
+            @Option(
+                            names = "--share",
+                            paramLabel = "PART/PARTS",
+                            description = "Takes one of several equal parts of the range, one for each site: 2/4.")
+                    KeyspaceDefinition.@Nullable Share share) {
         KeyspaceSpec spec = KeyspaceSpec.of(name).width(width).start(start);
+        KeyspaceDefinition whole = rate.addTo(KeyspaceDefinition.of(max == null ? spec : spec.max(max)));
         return context.run(client -> {
-            KeyspaceInfo created = client.keyspaces().create(max == null ? spec : spec.max(max));
+            KeyspaceDetails details =
+                    client.keyspaces().create(share == null ? whole : whole.share(share.part(), share.parts()));
+            KeyspaceInfo created = details.info();
             context.output()
                     .result(
                             "keyspace " + name + ": " + created.width() + " bits, from " + created.start() + " to "
@@ -73,16 +96,30 @@ final class KeysCommand {
                                     Integer.toString(created.width()),
                                     created.start().toString(),
                                     created.max().toString()),
-                            () -> KeyspaceView.json(created));
+                            () -> KeyspaceView.details(details));
+            if (created.closed()) {
+                context.output()
+                        .talk("the keyspace begins closed, because its name may have issued numbers before the "
+                                + "restore; if it never has, resume it from " + next(created));
+            }
+            showOutlook(details);
         });
     }
 
     @Command(name = "ls", header = "Lists the keyspaces.")
     int ls() {
         return context.run(client -> {
-            List<KeyspaceInfo> keyspaces = client.keyspaces().list();
+            KeyspaceOverview all = client.keyspaces().overview();
+            List<KeyspaceDetails> keyspaces = all.keyspaces();
             Output output = context.output();
-            output.list(KeyspaceView.COLUMNS, keyspaces, () -> KeyspaceView.document(keyspaces));
+            output.list(
+                    output.isTable() ? KeyspaceView.tableColumns() : KeyspaceView.COLUMNS,
+                    keyspaces,
+                    () -> KeyspaceView.document(all));
+            keyspaces.forEach(this::warn);
+            if (all.newOnesClosed()) {
+                output.talk(KeyspaceView.NEW_ONES_CLOSED);
+            }
             if (keyspaces.isEmpty()) {
                 output.talk("there are no keyspaces: create one with 'muster keys create NAME'");
             }
@@ -119,9 +156,9 @@ final class KeysCommand {
 
     @Command(
             name = "resume",
-            header = "Opens a keyspace again that a restore has closed.",
+            header = "Opens a keyspace that is closed or retired.",
             description = "The registry does not know which numbers were issued after the backup. Choose a next "
-                    + "number above all of them; the skipped numbers count as lost. Without --yes, the command "
+                    + "number " + SAFE_NUMBER + ". The skipped numbers count as lost. Without --yes, the command "
                     + "only shows its effect.")
     int resume(
             @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
@@ -129,16 +166,97 @@ final class KeysCommand {
                     Key from,
             @Option(names = "--yes", description = "Confirms the change.") boolean yes) {
         return context.run(client -> {
-            KeyspaceInfo closed = requireClosed(client.keyspaces().list(), name);
+            KeyspaceDetails closed = requireClosed(client.keyspaces(), name);
             String gap = describeGap(closed, from);
-            KeyspaceInfo shown = yes ? client.keyspaces().resume(name, from) : closed;
+            KeyspaceInfo shown = yes ? client.keyspaces().resume(name, from) : closed.info();
             Output output = context.output();
             output.result(
                     "keyspace " + name + (yes ? " continues with " : " would continue with ") + from + gap,
                     List.of(name, from.toString()),
                     () -> KeyspaceView.json(shown));
-            if (!yes) {
-                output.talk("nothing was changed: repeat the command with --yes");
+            output.talk(
+                    "after a restore, a safe number is " + SAFE_NUMBER + "; 'muster keys advance' corrects a low one");
+            output.talk(yes ? NEW_BACKUP : UNCONFIRMED);
+        });
+    }
+
+    @Command(
+            name = "advance",
+            header = "Skips numbers, for example those of imported rows.",
+            description = "Cannot be undone. Clients keep the lower numbers that they have already.")
+    int advance(
+            @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+            @Option(
+                            names = "--to",
+                            required = true,
+                            paramLabel = "NUMBER",
+                            description = "The lowest number to issue from now on.")
+                    Key to) {
+        return context.run(client -> {
+            KeyspaceDetails advanced = client.keyspaces().advance(name, to);
+            showChange(advanced, "continues with", next(advanced.info()));
+            showOutlook(advanced);
+            context.output().talk("running clients keep the lower numbers that they have, until they restart");
+            context.output().talk(NEW_BACKUP);
+        });
+    }
+
+    @Command(name = "update", header = "Changes the maximum of a keyspace, or adds or raises its rate.")
+    int update(
+            @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+            @Option(names = "--max", paramLabel = "NUMBER", description = "The last number.") @Nullable Key max,
+            @Mixin RateOptions rate) {
+        KeyspaceUpdate update = rate.addTo(
+                max == null ? KeyspaceUpdate.none() : KeyspaceUpdate.none().max(max));
+        if (max == null && update.rate().isEmpty()) {
+            throw CliException.invalid("nothing to change", "--max, --rate, or both");
+        }
+        return context.run(client -> {
+            KeyspaceDetails updated = client.keyspaces().update(name, update);
+            showChange(updated, "ends with", updated.info().max());
+            showOutlook(updated);
+            if (update.rate().isPresent()) {
+                context.output().talk(NEW_BACKUP);
+            }
+        });
+    }
+
+    @Command(
+            name = "retire",
+            header = "Closes a keyspace, and removes it from the list.",
+            description = "The registry forgets the ledger and keeps the next number, so no number is issued again. "
+                    + "'muster keys resume' opens the keyspace. Without --yes, the command only shows its effect.")
+    int retire(
+            @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+            @Option(names = "--yes", description = "Confirms the change.") boolean yes) {
+        return context.run(client -> {
+            KeyspaceDetails shown =
+                    yes ? client.keyspaces().retire(name) : client.keyspaces().details(name);
+            showChange(shown, (yes ? "is" : "would be") + " retired; its next number stays", next(shown.info()));
+            context.output().talk(yes ? "running clients can still use the numbers that they have" : UNCONFIRMED);
+        });
+    }
+
+    @Command(
+            name = "allow-new",
+            header = "Lets new keyspaces begin open again after a restore.",
+            description = "After a restore, new keyspaces of fewer than 96 bits begin closed, because they may have "
+                    + "issued numbers after the backup. First create and resume each keyspace that the backup lacks. "
+                    + "Without --yes, the command only shows its effect.")
+    int allowNew(@Option(names = "--yes", description = "Confirms the change.") boolean yes) {
+        return context.run(client -> {
+            if (yes) {
+                client.keyspaces().allowNew();
+            }
+            boolean closed = !yes && client.keyspaces().overview().newOnesClosed();
+            Output output = context.output();
+            output.result(
+                    closed ? "new keyspaces would begin open" : "new keyspaces begin open",
+                    List.of(closed ? "closed" : "open"),
+                    () -> new JsonFields().flag("newOnesClosed", closed).toObject());
+            if (closed) {
+                output.talk("a keyspace that the backup lacks would then repeat its numbers: create each one first");
+                output.talk(UNCONFIRMED);
             }
         });
     }
@@ -168,29 +286,64 @@ final class KeysCommand {
         });
     }
 
-    private static KeyspaceInfo requireClosed(List<KeyspaceInfo> keyspaces, String name) {
-        KeyspaceInfo found = keyspaces.stream()
-                .filter(keyspace -> keyspace.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new CliException(
-                        ExitCode.REFUSED,
-                        "keyspace " + name + " does not exist; 'muster keys ls' shows those that do"));
-        if (!found.closed()) {
+    private void showChange(KeyspaceDetails keyspace, String words, Key number) {
+        String name = keyspace.info().name();
+        context.output()
+                .result(
+                        "keyspace " + name + " " + words + " " + number,
+                        List.of(name, number.toString()),
+                        () -> KeyspaceView.details(keyspace));
+    }
+
+    private void showOutlook(KeyspaceDetails keyspace) {
+        Output output = context.output();
+        if (keyspace.rate().isPresent()) {
+            output.talk(KeyspaceView.outlook(keyspace.info(), keyspace.rate().get()));
+        } else if (output.isTable() && keyspace.info().width() < MIN_WIDTH_WITH_EPOCH) {
+            output.talk("without a rate, a restore closes this keyspace; 'muster keys update --rate' adds one");
+        }
+        warn(keyspace);
+    }
+
+    private void warn(KeyspaceDetails keyspace) {
+        keyspace.warning().ifPresent(warning -> context.output().talk("warning: " + warning));
+    }
+
+    private static Key next(KeyspaceInfo keyspace) {
+        return keyspace.next().orElse(keyspace.max().plus(1));
+    }
+
+    private static KeyspaceDetails find(Keyspaces keyspaces, String name) {
+        try {
+            return keyspaces.details(name);
+        } catch (MusterException e) {
+            if (e.reason() != MusterException.Reason.NOT_FOUND && e.reason() != MusterException.Reason.INVALID) {
+                throw e;
+            }
+            throw new CliException(
+                    ExitCode.REFUSED, "keyspace " + name + " does not exist; 'muster keys ls' shows those that do", e);
+        }
+    }
+
+    private static KeyspaceDetails requireClosed(Keyspaces keyspaces, String name) {
+        KeyspaceDetails found = find(keyspaces, name);
+        if (!found.info().closed()) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "keyspace " + name + " is not closed (expected: a keyspace that a restore has closed)");
+                    "keyspace " + name + " is not closed (expected: a closed or retired one); "
+                            + "'muster keys advance' skips numbers of an open one");
         }
         return found;
     }
 
-    private static String describeGap(KeyspaceInfo closed, Key from) {
-        Key next = closed.next().orElse(closed.max().plus(1));
+    private static String describeGap(KeyspaceDetails closed, Key from) {
+        Key next = next(closed.info());
         BigInteger skipped = from.toBigInteger().subtract(next.toBigInteger());
         if (skipped.signum() < 0) {
-            throw CliException.invalid(
-                    "--from: " + from, next + " or higher, for what is below was handed out before the backup");
+            throw CliException.invalid("--from: " + from, next + " or higher, because lower numbers were handed out");
         }
-        return "; " + next + " was next in the backup, " + skipped + " numbers between are lost";
+        return "; " + next + (closed.retired() ? " was next, " : " was next in the backup, ") + skipped
+                + " numbers between are lost";
     }
 
     private void show(List<Key> keys) {

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package dev.muster.cli;
 
+import dev.muster.client.Consistency;
 import dev.muster.client.Key;
 import dev.muster.client.KeyLedger;
 import dev.muster.client.KeySet;
 import dev.muster.client.Keyspace;
+import dev.muster.client.KeyspaceDetails;
 import dev.muster.client.KeyspaceInfo;
+import dev.muster.client.KeyspaceOverview;
 import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.Keyspaces;
 import dev.muster.client.LedgerRange;
+import dev.muster.client.MusterException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,6 +26,8 @@ public final class FakeKeyspaces implements Keyspaces {
     final List<Object> requests = Collections.synchronizedList(new ArrayList<>());
     /** The difference between the first numbers of successive key sets. */
     public int step;
+
+    boolean newOnesClosed;
 
     private long first = 7;
 
@@ -50,6 +56,28 @@ public final class FakeKeyspaces implements Keyspaces {
     @Override
     public List<KeyspaceInfo> list() {
         return infos;
+    }
+
+    @Override
+    public KeyspaceOverview overview(Consistency consistency) {
+        return new KeyspaceOverview(
+                infos.stream()
+                        .map(info -> new KeyspaceDetails(info, Optional.empty(), false, false))
+                        .toList(),
+                newOnesClosed);
+    }
+
+    @Override
+    public void allowNew() {
+        newOnesClosed = false;
+    }
+
+    @Override
+    public KeyspaceDetails details(String name) {
+        return overview().keyspaces().stream()
+                .filter(keyspace -> keyspace.info().name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> FakeMuster.refused(MusterException.Reason.NOT_FOUND, name));
     }
 
     @Override

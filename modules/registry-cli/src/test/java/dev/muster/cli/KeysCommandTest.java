@@ -47,8 +47,8 @@ final class KeysCommandTest {
         createInvoice();
         shell.run("keys", "next", "invoice", "--count", "70");
         assertThat(shell.run("keys", "ls").data()).isEqualTo("""
-                KEYSPACE  BITS  NEXT    MAX  HELD  ISSUED  RETURNED  LOST
-                invoice     63    71  99999     0      70         0     0
+                KEYSPACE  BITS  NEXT    MAX  HELD  ISSUED  RETURNED  LOST  USED  RATE
+                invoice     63    71  99999     0      70         0     0    0%     -
                 """);
         assertThat(shell.run("keys", "ls", "-w", "simple").data()).isEqualTo("invoice\t63\t71\t99999\t0\t70\t0\t0\t\n");
         assertThat(shell.run("keys", "ls", "-w", "json").data()).isEqualTo("""
@@ -65,9 +65,13 @@ final class KeysCommandTest {
                       "issued": 70,
                       "returned": 0,
                       "lost": 0,
-                      "summarised": 0
+                      "summarised": 0,
+                      "usedPercent": 0,
+                      "retired": false,
+                      "share": false
                     }
-                  ]
+                  ],
+                  "newOnesClosed": false
                 }
                 """);
     }
@@ -84,7 +88,9 @@ final class KeysCommandTest {
                 .isEqualTo(
                         "keyspace invoice would continue with 1000; 111 was next in the backup, 889 numbers between are"
                                 + " lost\n");
-        assertThat(dry.talk()).isEqualTo("nothing was changed: repeat the command with --yes\n");
+        assertThat(dry.talk())
+                .contains("all key sets and reserves")
+                .endsWith("nothing was changed: repeat the command with --yes\n");
         assertThat(restored.muster.keyspaces.requests).isEmpty();
 
         Run done = restored.run("keys", "resume", "invoice", "--from", "1000", "--yes");
@@ -156,6 +162,76 @@ final class KeysCommandTest {
         assertThat(fixed.run("keys", "ledger", "invoice", "--since", "yesterday")
                         .talk())
                 .contains("yesterday (expected: ");
+    }
+
+    @Test
+    void creationSaysHowLongTheRangeLastsAndHowFarARestoreJumps() {
+        Run run = keys("create invoice --max 4000000 --rate 10 --burst 500 --share 2/4");
+
+        assertThat(run.data()).isEqualTo("keyspace invoice: 63 bits, from 1000001 to 2000000\n");
+        assertThat(run.talk()).contains("lasts until 2", "skip 550 numbers and continue with 1000551");
+        assertThat(keys("create order --rate 1000").talk()).contains("more than 200 years");
+        assertThat(keys("create ticket --width 31").talk()).contains("a restore closes this keyspace");
+    }
+
+    @Test
+    void wrongInputNamesTheRangeAndChangesNothing() {
+        assertThat(keys("create a --rate 0").talk()).contains("1 to 1000000000");
+        assertThat(keys("create a --burst 5").talk()).contains("together with --rate");
+        assertThat(keys("create a --share 5/4").talk()).contains("1 to 4");
+        assertThat(keys("create a --share half").talk()).contains("PART/PARTS");
+        assertThat(keys("update a").talk()).contains("--max, --rate, or both");
+        assertThat(registry.client.keyspaces().list()).isEmpty();
+    }
+
+    @Test
+    void aKeyspaceIsChangedRetiredWithAYesAndResumed() {
+        createInvoice();
+
+        assertThat(keys("advance invoice --to 500").talk()).contains("new backup");
+        assertThat(keys("update invoice --max 9999999").talk()).doesNotContain("new backup");
+        assertThat(keys("update invoice --rate 10").talk()).contains("new backup");
+        assertThat(keys("retire invoice").talk()).contains("nothing was changed");
+        assertThat(keys("next invoice").data()).isEqualTo("500 500\n");
+        assertThat(keys("retire invoice --yes -w simple").data())
+                .as("no reserve was taken")
+                .isEqualTo("invoice\t501\n");
+        assertThat(keys("next invoice").talk()).contains("is retired");
+        assertThat(keys("resume invoice --from 501 --yes").talk()).contains("new backup");
+        assertThat(keys("next invoice").data()).isEqualTo("501 501\n");
+        assertThat(shell.run("events", "ls", "--type", "keyspace-changed", "-w", "simple")
+                        .data()
+                        .lines())
+                .hasSize(4)
+                .allMatch(line -> line.contains("\tkeyspace-changed\tinvoice\t"));
+    }
+
+    @Test
+    void statusAndDoctorWarnWithoutAnotherExitCode() {
+        createInvoice();
+        keys("advance invoice --to 99001");
+
+        Run status = shell.run("status", "-w", "json");
+
+        assertThat(status.exitCode()).isZero();
+        assertThat(status.talk()).contains("warning: keyspace invoice has used 99 %");
+        assertThat(status.data()).contains("\"keyspaceWarnings\"");
+        assertThat(shell.run("doctor").data()).contains("note: keyspace invoice has used 99 %");
+    }
+
+    @Test
+    void newKeyspacesAreAllowedOnlyWithAYes() {
+        Shell restored = new Shell();
+        restored.muster.keyspaces.newOnesClosed = true;
+
+        assertThat(restored.run("keys", "allow-new").talk()).contains("repeat its numbers", "nothing was changed");
+        assertThat(restored.run("keys", "ls").talk()).contains("begin closed").doesNotContain("warning");
+        assertThat(restored.run("keys", "allow-new", "--yes").data()).isEqualTo("new keyspaces begin open\n");
+        assertThat(restored.run("keys", "ls").talk()).doesNotContain("begin closed");
+    }
+
+    private Run keys(String words) {
+        return shell.run(("keys " + words).split(" ", -1));
     }
 
     private void createInvoice() {

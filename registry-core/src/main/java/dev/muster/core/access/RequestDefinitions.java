@@ -188,7 +188,10 @@ public final class RequestDefinitions {
                     RetireKeyspaceRequest.getDefaultInstance(),
                     Permission.PERMISSION_OPERATE,
                     request -> keyspace(request.getKeyspace())),
-            onLeader(AllowNewKeyspacesRequest.getDefaultInstance(), Permission.PERMISSION_OPERATE),
+            onLeader(
+                    AllowNewKeyspacesRequest.getDefaultInstance(),
+                    Permission.PERMISSION_OPERATE,
+                    request -> allKeyspaces()),
             onLeader(
                     ChangeKeyspace.getDefaultInstance(),
                     Permission.PERMISSION_OPERATE,
@@ -292,8 +295,13 @@ public final class RequestDefinitions {
             case ADVANCE -> keyspace(change.getAdvance().getKeyspace());
             case UPDATE -> keyspace(change.getUpdate().getKeyspace());
             case RETIRE -> keyspace(change.getRetire().getKeyspace());
-            case ALLOW_NEW, CHANGE_NOT_SET -> List.of();
+            case ALLOW_NEW, CHANGE_NOT_SET -> allKeyspaces();
         };
+    }
+
+    /** Only a rule for all names matches this name. */
+    private static List<Resource> allKeyspaces() {
+        return keyspace("*");
     }
 
     private static List<Resource> services(BatchRequest batch) {

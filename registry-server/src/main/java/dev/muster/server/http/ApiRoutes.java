@@ -24,6 +24,8 @@ import dev.muster.v1.LocksGrpc;
 import dev.muster.v1.LookupRequest;
 import dev.muster.v1.LookupResponse;
 import dev.muster.v1.MaintenanceGrpc;
+import dev.muster.v1.NextKeySetRequest;
+import dev.muster.v1.NextKeySetResponse;
 import dev.muster.v1.RegistryGrpc;
 import io.grpc.MethodDescriptor;
 import io.netty.handler.codec.http.HttpMethod;
@@ -211,17 +213,30 @@ final class ApiRoutes {
                 "Creates a keyspace. Succeeds if the same one exists already.",
                 KeyspacesGrpc.getCreateMethod());
         add(HttpMethod.GET, KEYSPACE, "Returns the status of all issued numbers.", KeyspacesGrpc.getLedgerMethod());
-        add(
+        routes.add(ApiRoute.of(
+                calls,
                 HttpMethod.POST,
                 KEYSPACE + "/next",
-                "Issues unique numbers. They are never issued again.",
-                KeyspacesGrpc.getNextKeySetMethod());
+                "Issues unique numbers, by default one. They are never issued again.",
+                KeyspacesGrpc.getNextKeySetMethod(),
+                NextKeySetRequest.newBuilder().setSize(1).build(),
+                NextKeySetResponse.getDefaultInstance(),
+                (request, response) -> response));
         add(HttpMethod.POST, KEYSPACE + "/return", "Returns unused numbers.", KeyspacesGrpc.getReturnMethod());
         add(
                 HttpMethod.POST,
                 KEYSPACE + "/resume",
-                "Opens a keyspace that a restore has closed.",
+                "Opens a keyspace that is closed or retired.",
                 KeyspacesGrpc.getResumeMethod());
+        add(HttpMethod.POST, KEYSPACE + "/advance", "Skips all lower numbers.", KeyspacesGrpc.getAdvanceMethod());
+        add(HttpMethod.PATCH, KEYSPACE, "Changes the maximum, or raises the rate.", KeyspacesGrpc.getUpdateMethod());
+        add(HttpMethod.DELETE, KEYSPACE, "Retires a keyspace. Its mark stays.", KeyspacesGrpc.getRetireMethod());
+        // Each path below KEYSPACES is the name of a keyspace.
+        add(
+                HttpMethod.POST,
+                "/v1/new-keyspaces/allow",
+                "Lets new keyspaces begin open again after a restore.",
+                KeyspacesGrpc.getAllowNewMethod());
     }
 
     private void addEvents() {

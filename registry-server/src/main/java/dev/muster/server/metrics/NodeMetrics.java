@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,7 @@ public final class NodeMetrics {
     private volatile Supplier<Map<String, Instant>> certificates = Map::of;
     private volatile IntSupplier keepers = () -> 0;
     private volatile Supplier<RegistryState> state = RegistryState::empty;
+    private volatile LongSupplier clock = () -> 0;
     private volatile @Nullable Fleet fleet;
 
     /** {@code version} is the release of this node. */
@@ -108,6 +110,7 @@ public final class NodeMetrics {
         addChecks(factory);
         addAbsences(factory);
         SiteGauges.add(factory, () -> state.get());
+        new KeyspaceGauges(() -> state.get(), () -> clock.getAsLong()).addTo(factory);
         registry.register(status);
         registry.register(new FleetGauges(() -> census("", Census::ofAll), System::nanoTime));
         Info.builder()
@@ -202,8 +205,9 @@ public final class NodeMetrics {
         keepers = current;
     }
 
-    /** Shows the backups, the health checks and the sites of this state from now on. */
-    public void followState(Supplier<RegistryState> current) {
+    /** Shows the backups, the health checks, the keyspaces and the sites of this state from now on. */
+    public void followState(Supplier<RegistryState> current, LongSupplier epochMillis) {
+        clock = epochMillis;
         state = current;
     }
 

@@ -166,7 +166,7 @@ public final class RpcServices {
                 backend.locks(),
                 backend.fleet(),
                 new MaintenanceService(backend.replica(), reads, writes, unary, explaining),
-                new KeyspaceService(reads, writes, unary),
+                new KeyspaceService(reads, writes, unary, platform::epochMillis),
                 sessions,
                 cluster,
                 watches,
@@ -189,7 +189,7 @@ public final class RpcServices {
                     backend.replica().state().catalog().service(SystemNames.NAMESPACE, SystemNames.KEEPERS);
             return keepers == null ? 0 : keepers.size();
         });
-        metrics.followState(backend.replica()::state);
+        metrics.followState(backend.replica()::state, platform::epochMillis);
     }
 
     /** The identity of this node. */

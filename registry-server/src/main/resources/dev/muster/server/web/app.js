@@ -12,6 +12,7 @@ import { addRevision } from './charts/throughput.js';
 import { attempt, get } from './data/api.js';
 import { noteFeatureLevel } from './data/feature-level.js';
 import { summarize } from './data/fleet.js';
+import { readVisibleKeyspaces } from './data/keyspaces.js';
 import { recentLeaderChanges } from './data/leader-changes.js';
 import { isAboutSites, readSites } from './data/sites.js';
 import { followEvents } from './data/stream.js';
@@ -36,7 +37,7 @@ const state = {
   route: currentRoute(),
   page: pageOf(currentRoute()),
   content: {},
-  context: { cluster: {}, fleet: {}, sites: {} },
+  context: { cluster: {}, fleet: {}, sites: {}, keyspaces: {} },
 };
 
 function draw() {
@@ -99,6 +100,7 @@ async function readCluster() {
 const cluster = followContext('cluster', readCluster, CLUSTER_INTERVAL_MILLIS);
 const fleet = followContext('fleet', summarize);
 const sites = followContext('sites', readSites);
+const keyspaces = followContext('keyspaces', readVisibleKeyspaces);
 let content = followContent();
 
 /** Shows the page that the URL names. A page with other parameters keeps its old data until the new data is there. */
@@ -119,7 +121,7 @@ function open(delayMillis = 0) {
   }
 }
 
-const reloadAll = () => [cluster, fleet, sites, content].forEach((each) => each.reload());
+const reloadAll = () => [cluster, fleet, sites, keyspaces, content].forEach((each) => each.reload());
 
 // All modules are here, so the page works.
 document.body.replaceChildren();

@@ -67,9 +67,11 @@ export type NodeStatus = {
   unreachablePorts: { node: string; address: string }[];
 };
 export type Member = { node: string; address: string; status?: NodeStatus; problem?: string };
-export type Keyspace = Record<'name' | 'held' | 'issued' | 'returned' | 'lost', string> & {
+export type Keyspace = Record<'name' | 'start' | 'max' | 'held' | 'issued' | 'returned' | 'lost', string> & {
   closed: boolean;
+  retired?: boolean;
   next?: string;
+  rate?: { perSecond: number; safePoint?: string; throttled: boolean };
 };
 export type HeldLock = {
   name: string;
@@ -204,6 +206,7 @@ export type Context = {
   cluster: Reading<{ nodes: Member[]; leaderChanges: number }>;
   fleet: Reading<Summary>;
   sites: Reading<SiteReport>;
+  keyspaces: Reading<Keyspace[]>;
 };
 
 export type View<Load extends (route: Route) => unknown> = (

@@ -363,6 +363,25 @@ final class HttpApiTest {
     }
 
     @Test
+    void aKeyspaceHasALifeCycle() {
+        String path = "/v1/keyspaces/changing";
+        send("PUT", path, "{\"rate\":1000,\"burst\":5000}");
+        assertThat(send("POST", path + "/advance", "{\"to\":\"70\"}").body()).contains("\"next\":\"70\"");
+        assertThat(send("POST", path + "/next", "").body()).contains("\"first\":\"70\",\"last\":\"70\",\"rate\":1000");
+        assertThat(send("POST", path + "/next", "{\"size\":0,\"upTo\":9,\"inReserve\":9000000}")
+                        .body())
+                .contains("\"rate\":1000")
+                .doesNotContain("first");
+        assertThat(send("PATCH", path, "{\"rate\":2000}").body()).contains("\"perSecond\":2000");
+        assertError(send("PATCH", path, "{\"rate\":1}"), 400, "INVALID");
+        JsonObject before = object(send("GET", path, ""));
+        await("the ceiling rises without a write")
+                .until(() -> !object(send("GET", path, "")).get("keyspace").equals(before.get("keyspace")));
+        assertThat(send("DELETE", path, "").body()).contains("\"retired\":true");
+        assertThat(send("POST", "/v1/new-keyspaces/allow", "").statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void aPollReturnsAfterTheNextChangeOfItsService() throws Exception {
         HttpResponse<String> list = send("GET", "/v1/services/polled", "");
         String poll = "/v1/services/polled?wait=30s&index="

@@ -11,8 +11,11 @@ import dev.muster.server.replica.Replicas;
 import dev.muster.server.rpc.access.Authenticator;
 import dev.muster.status.ErrorStatus;
 import dev.muster.v1.AccessGrpc;
+import dev.muster.v1.AccessRole;
+import dev.muster.v1.AccessRule;
 import dev.muster.v1.ChangeAccessRequest;
 import dev.muster.v1.Error;
+import dev.muster.v1.KeyspacesGrpc;
 import dev.muster.v1.Permission;
 import dev.muster.v1.Principal;
 import dev.muster.v1.Reason;
@@ -92,6 +95,25 @@ final class AccessMatrixTest {
                         .isFalse();
             }
         }
+    }
+
+    @Test
+    void anOperatorOfSomeNamesCannotAllowNewKeyspaces() {
+        AccessGrpc.AccessBlockingStub access = AccessGrpc.newBlockingStub(node.channel);
+        AccessRule.Builder rule = AccessRule.newBuilder()
+                .addPermissions(Permission.PERMISSION_OPERATE)
+                .setNamespace("*")
+                .setName("x*");
+        access.change(ChangeAccessRequest.newBuilder()
+                .setSetRole(AccessRole.newBuilder().setName("team").addRules(rule))
+                .build());
+        AccessTest.principal(node, "member", "member-token", "team");
+        access.change(ChangeAccessRequest.newBuilder()
+                .setSetPrincipal(Principal.newBuilder().setName("anonymous"))
+                .build());
+
+        assertThat(isDenied(KeyspacesGrpc.getRetireMethod(), "member-token")).isFalse();
+        assertThat(isDenied(KeyspacesGrpc.getAllowNewMethod(), "member-token")).isTrue();
     }
 
     private List<MethodDescriptor<?, ?>> methods() {

@@ -8,10 +8,14 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.muster.config.site.Mirrors;
 import dev.muster.config.system.SystemNames;
+import dev.muster.core.keyspace.Uint128;
 import dev.muster.server.metrics.MetricsFormat;
 import dev.muster.server.metrics.ServicesPage;
 import dev.muster.server.replica.Replicas;
+import dev.muster.v1.CreateKeyspaceRequest;
+import dev.muster.v1.KeyspacesGrpc;
 import dev.muster.v1.LookupRequest;
+import dev.muster.v1.NextKeySetRequest;
 import dev.muster.v1.RegisterRequest;
 import dev.muster.v1.RegistryGrpc;
 import dev.muster.v1.Status;
@@ -217,6 +221,36 @@ final class MetricsTest {
                     .hasSizeGreaterThan(10)
                     .allSatisfy(metric -> assertThat(page).containsPattern("(?m)^" + metric + "[ {]"));
         }
+    }
+
+    @Test
+    void keyspacesAreCountedWithoutTheirNames() {
+        take(thousandNumbers("secret-a"), 899);
+        take(thousandNumbers("secret-b"), 900);
+        take(thousandNumbers("secret-c").setRate(1).setBurst(950), 1);
+        assertThat(series()).containsEntry("muster_keyspace_highest_used_ratio", 0.9);
+        take(thousandNumbers("secret-d"), 1_000);
+
+        for (String state : List.of("open", "nearly_exhausted", "high_ceiling", "exhausted")) {
+            assertThat(series()).containsEntry("muster_keyspaces{state=\"" + state + "\"}", 1.0);
+        }
+        assertThat(page()).doesNotContain("secret");
+    }
+
+    private static CreateKeyspaceRequest.Builder thousandNumbers(String name) {
+        return CreateKeyspaceRequest.newBuilder()
+                .setName(name)
+                .setStart(Uint128.of(99_000).toProto())
+                .setMax(Uint128.of(99_999).toProto());
+    }
+
+    private void take(CreateKeyspaceRequest.Builder keyspace, int size) {
+        KeyspacesGrpc.KeyspacesBlockingStub stub = KeyspacesGrpc.newBlockingStub(node.channel);
+        stub.create(keyspace.build());
+        stub.nextKeySet(NextKeySetRequest.newBuilder()
+                .setKeyspace(keyspace.getName())
+                .setSize(size)
+                .build());
     }
 
     @Test

@@ -206,7 +206,8 @@ public final class BackupCommand {
                 "Run this for each node of the new cluster, with the same backup. Then start all nodes as " + "usual.",
                 "They form a new cluster with a new epoch. The sessions of the old cluster have ended. "
                         + "Instances stay registered until their leases expire. Keyspaces of fewer than 96 bits "
-                        + "stay closed until 'muster keys resume' sets their next number. Needs no running node."
+                        + "continue if they have a rate, and otherwise stay closed until 'muster keys resume' "
+                        + "sets their next number. Needs no running node."
             })
     int restore(
             @Parameters(paramLabel = "FILE", description = FILE_HELP) Path file,
@@ -223,11 +224,7 @@ public final class BackupCommand {
                 file,
                 restored);
         context.output().talk("next: the same for each other node of the new cluster, then start them all");
-        if (!restored.narrowKeyspaces().isEmpty()) {
-            context.output()
-                    .talk("closed until 'muster keys resume NAME --from NUMBER': "
-                            + String.join(", ", restored.narrowKeyspaces()));
-        }
+        BackupView.mentionKeyspaces(context.output(), restored, Instant.now());
         return ExitCode.OK.number();
     }
 

@@ -7,6 +7,7 @@ import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
 import dev.muster.cli.mirror.RegisteredSites;
 import dev.muster.cli.output.BackupReports;
+import dev.muster.cli.output.KeyspaceView;
 import dev.muster.cli.output.MaintenanceView;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.SitesView;
@@ -50,13 +51,17 @@ public final class StatusCommand implements Callable<Integer> {
         SitesView sites = RegisteredSites.read(client, nodes, Instant.now());
         List<MaintenanceAdmin.Entry> maintenance =
                 ClusterAvailability.isUnreachable(nodes) ? List.of() : RunningMaintenance.read(client, "");
+        List<String> keyspaces = ClusterAvailability.isUnreachable(nodes) ? List.of() : KeyspaceWarnings.read(client);
         Output output = context.output();
         output.list(
                 StatusView.COLUMNS,
                 cluster.nodes(),
-                () -> MaintenanceView.addTo(
-                        StatusView.document(cluster.nodes(), problems, backups, sites, cluster.failuresTolerated()),
-                        maintenance));
+                () -> KeyspaceView.addWarnings(
+                        MaintenanceView.addTo(
+                                StatusView.document(
+                                        cluster.nodes(), problems, backups, sites, cluster.failuresTolerated()),
+                                maintenance),
+                        keyspaces));
         ClusterAvailability.requireReachable(context.settings(), nodes);
         backups.known().forEach(backup -> output.talk(backup.sentence()));
         if (!backups.failure().isEmpty()) {
@@ -67,6 +72,7 @@ public final class StatusCommand implements Callable<Integer> {
         ClusterHealth.outsiders(cluster).ifPresent(output::talk);
         UpgradeHint.hint(cluster.withoutOutsiders().answers()).ifPresent(output::talk);
         ClusterHealth.warnings(cluster).forEach(warning -> output.talk("warning: " + warning));
+        keyspaces.forEach(warning -> output.talk("warning: " + warning));
         ClusterHealth.tolerance(cluster).ifPresent(output::talk);
         problems.forEach(problem -> output.talk("not healthy: " + problem));
         return problems.isEmpty() ? ExitCode.OK : ExitCode.NOT_HEALTHY;

@@ -9,6 +9,7 @@ import dev.muster.client.EventType;
 import dev.muster.client.InstanceKey;
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.Key;
+import dev.muster.client.KeyspaceDefinition;
 import dev.muster.config.DurationText;
 import java.time.Duration;
 import java.util.Arrays;
@@ -26,6 +27,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class Converters {
     private static final Pattern ENDPOINT =
             Pattern.compile("(?:([^=/]+)=)?([^=:/]+)://(\\[[^\\]/]+\\]|[^:/\\[\\]]+):(\\d{1,9})");
+    private static final Pattern SHARE = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
     private static final String BOUNDED_PREFIX = "bounded=";
 
     private Converters() {}
@@ -38,6 +40,7 @@ public final class Converters {
         commands.registerConverter(Endpoint.class, converter(Converters::endpoint));
         commands.registerConverter(InstanceStatus.class, converter(Converters::status));
         commands.registerConverter(Key.class, converter(Key::parse));
+        commands.registerConverter(KeyspaceDefinition.Share.class, converter(Converters::share));
         commands.registerConverter(AccessRule.class, converter(AccessRule::parse));
         commands.registerConverter(EventType.class, converter(Converters::eventType));
         commands.registerConverter(MomentArgument.class, converter(MomentArgument::parse));
@@ -90,18 +93,29 @@ public final class Converters {
                         + ")"));
     }
 
+    private static KeyspaceDefinition.Share share(String text) {
+        Matcher parts = SHARE.matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(text + " (expected: PART/PARTS with 2 to 1024 parts, for instance 2/4)");
+        }
+        return new KeyspaceDefinition.Share(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
+    }
+
     static EventType eventType(String text) {
         return Arrays.stream(EventType.values())
-                .filter(type -> type != EventType.UNKNOWN
-                        && EventView.name(type)
-                                .equals(text.toLowerCase(Locale.ROOT).replace('_', '-')))
+                .filter(type ->
+                        selector(type).equals(text.toLowerCase(Locale.ROOT).replace('_', '-')))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(text + " (expected: "
                         + Arrays.stream(EventType.values())
-                                .filter(type -> type != EventType.UNKNOWN)
-                                .map(EventView::name)
+                                .map(Converters::selector)
                                 .collect(Collectors.joining(", "))
                         + ")"));
+    }
+
+    /** Only one type of this release has no constant. */
+    private static String selector(EventType type) {
+        return type == EventType.UNKNOWN ? "keyspace-changed" : EventView.name(type);
     }
 
     public static Consistency consistency(String text) {

@@ -4,6 +4,7 @@ package dev.muster.cli.diagnosis;
 import dev.muster.cli.backup.RegisteredBackups;
 import dev.muster.cli.cluster.ClusterHealth;
 import dev.muster.cli.cluster.ClusterNodes;
+import dev.muster.cli.cluster.KeyspaceWarnings;
 import dev.muster.cli.cluster.UpgradeHint;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.ClusterAvailability;
@@ -173,6 +174,10 @@ final class HostExamination {
         if (reachable) {
             found.addAll(shown(nodes));
             found.addAll(CheckFindings.of(client));
+            // Notes, because the registry works as it should, and scripts rely on the exit code.
+            for (String warning : KeyspaceWarnings.read(client)) {
+                found.add(Finding.ofMessage(Severity.NOTE, "keyspaces", warning, "see 'muster keys ls'"));
+            }
             found.addAll(SiteFindings.of(RegisteredSites.read(client, nodes.answers(), Instant.now())));
         }
         return new ClusterAnswers(nodes.withoutOutsiders().nodes(), found, backups, settings.tls());

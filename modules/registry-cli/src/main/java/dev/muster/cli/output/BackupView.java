@@ -3,6 +3,8 @@ package dev.muster.cli.output;
 
 import com.google.gson.JsonObject;
 import dev.muster.backup.BackupSummary;
+import java.time.Instant;
+import java.util.List;
 
 /** Formats backups as table rows, text and JSON. Stateless. */
 public final class BackupView {
@@ -28,6 +30,23 @@ public final class BackupView {
                 + epoch(backup) + ", cluster " + backup.clusterId() + ", " + Bytes.human(backup.bytes());
     }
 
+    /** Says what a restore at this time does to keyspaces. */
+    public static void mentionKeyspaces(Output output, BackupSummary backup, Instant now) {
+        List<String> closed = backup.closedKeyspaces(now);
+        List<String> open = backup.narrowKeyspaces().stream()
+                .filter(name -> !closed.contains(name))
+                .toList();
+        if (!open.isEmpty()) {
+            output.talk("keyspaces that continue by their rate, if the clocks are right: " + String.join(", ", open));
+        }
+        if (!closed.isEmpty()) {
+            output.talk("closed until 'muster keys resume NAME --from NUMBER': " + String.join(", ", closed));
+        }
+        if (backup.closesNewKeyspaces()) {
+            output.talk(KeyspaceView.NEW_ONES_CLOSED);
+        }
+    }
+
     public static JsonObject json(String file, BackupSummary backup) {
         return new JsonFields()
                 .text("file", file)
@@ -43,7 +62,7 @@ public final class BackupView {
                 .number("instances", backup.instances())
                 .number("sessions", backup.sessions())
                 .number("keyspaces", backup.keyspaces())
-                .texts("narrowKeyspaces", backup.narrowKeyspaces())
+                .texts("narrowKeyspaces", backup.closedKeyspaces(Instant.now()))
                 .number("firstEvent", backup.firstEvent())
                 .number("lastEvent", backup.lastEvent())
                 .bits("stateHash", backup.stateHash())

@@ -31,7 +31,7 @@ public final class EventView {
                 .number("sequence", event.sequence())
                 .number("revision", event.revision())
                 .time("time", event.time())
-                .text("type", name(event.type()))
+                .text("type", typeName(event))
                 .text("kind", event.kind())
                 .text("cause", event.cause())
                 .text("actor", event.actor());
@@ -60,7 +60,15 @@ public final class EventView {
 
     /** Returns the name of a type on the command line and in the output. */
     public static String name(EventType type) {
-        return type.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return hyphenated(type.name());
+    }
+
+    private static String typeName(RegistryEvent event) {
+        return event.type() == EventType.UNKNOWN ? hyphenated(event.kind()) : name(event.type());
+    }
+
+    private static String hyphenated(String constant) {
+        return constant.toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private static String about(RegistryEvent event) {
@@ -72,6 +80,8 @@ public final class EventView {
     }
 
     private static String type(RegistryEvent event) {
-        return event.kind().isEmpty() ? name(event.type()) : name(event.type()) + ":" + event.kind();
+        return event.kind().isEmpty() || event.type() == EventType.UNKNOWN
+                ? typeName(event)
+                : name(event.type()) + ":" + event.kind();
     }
 }

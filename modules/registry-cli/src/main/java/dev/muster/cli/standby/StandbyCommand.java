@@ -7,6 +7,7 @@ import dev.muster.backup.Promotion;
 import dev.muster.cli.context.CliException;
 import dev.muster.cli.context.Context;
 import dev.muster.cli.context.ExitCode;
+import dev.muster.cli.output.BackupView;
 import dev.muster.cli.output.Output;
 import dev.muster.cli.output.PromotionView;
 import dev.muster.config.FileProblem;
@@ -78,10 +79,7 @@ public final class StandbyCommand {
                         + " 'standby': this host cannot tell a lost site from a lost connection");
                 output.talk("nothing was changed: repeat the command with --yes");
             }
-            if (!backup.narrowKeyspaces().isEmpty()) {
-                output.talk("closed until 'muster keys resume NAME --from NUMBER': "
-                        + String.join(", ", backup.narrowKeyspaces()));
-            }
+            BackupView.mentionKeyspaces(output, backup, Instant.now());
             return ExitCode.OK.number();
         } catch (FolderInUseException e) {
             throw new CliException(ExitCode.REFUSED, String.valueOf(e.getMessage()), e);

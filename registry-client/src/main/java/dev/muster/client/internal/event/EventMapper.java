@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,6 +45,10 @@ public final class EventMapper {
     /** Both enums use the same names. */
     private static final Map<String, Explanation.Reason> REASONS = Arrays.stream(Explanation.Reason.values())
             .collect(Collectors.toMap(reason -> "EXPLANATION_REASON_" + reason, Function.identity()));
+
+    /** The types that are newer than {@link EventType}. */
+    private static final List<dev.muster.v1.EventType> WITHOUT_CONSTANT =
+            List.of(dev.muster.v1.EventType.EVENT_TYPE_KEYSPACE_CHANGED);
 
     private EventMapper() {}
 
@@ -173,9 +178,10 @@ public final class EventMapper {
                 .setLease(query.lease());
         for (EventType type : query.types()) {
             if (type == EventType.UNKNOWN) {
-                throw new IllegalArgumentException("types: UNKNOWN (expected: a type that queries can select)");
+                filter.addAllTypes(WITHOUT_CONSTANT);
+            } else {
+                filter.addTypes(dev.muster.v1.EventType.valueOf(PREFIX + type));
             }
-            filter.addTypes(dev.muster.v1.EventType.valueOf(PREFIX + type));
         }
         query.from().ifPresent(time -> filter.setFromMillis(time.toEpochMilli()));
         query.before().ifPresent(time -> filter.setBeforeMillis(time.toEpochMilli()));

@@ -12,10 +12,12 @@ import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.KeyspaceUpdate;
 import dev.muster.client.Keyspaces;
 import dev.muster.client.LedgerRange;
+import dev.muster.client.MusterException;
 import dev.muster.client.internal.connection.UnaryCalls;
 import dev.muster.client.internal.loop.BlockingCalls;
 import dev.muster.client.internal.loop.Futures;
 import dev.muster.client.internal.mapping.MessageMapper;
+import dev.muster.client.internal.mapping.UpgradeAdvice;
 import dev.muster.v1.AdvanceKeyspaceRequest;
 import dev.muster.v1.AllowNewKeyspacesRequest;
 import dev.muster.v1.ChangeKeyspaceResponse;
@@ -35,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 /** Administration of keyspaces by unary calls. Thread-safe. */
 public final class GrpcKeyspaces implements Keyspaces {
     private static final int PAGE_SIZE = 1_000;
+    private static final int LIFE_CYCLE_LEVEL = 6;
 
     private final UnaryCalls calls;
     private final BlockingCalls blocking;
@@ -53,7 +56,7 @@ public final class GrpcKeyspaces implements Keyspaces {
     public KeyspaceDetails create(KeyspaceDefinition definition) {
         Objects.requireNonNull(definition, "definition");
         return KeyspaceMapper.details(
-                blocking.await(calls.write(KeyspacesGrpc.getCreateMethod(), KeyspaceMapper.createKeyspace(definition)))
+                awaitNewer(calls.write(KeyspacesGrpc.getCreateMethod(), KeyspaceMapper.createKeyspace(definition)))
                         .getKeyspace());
     }
 
@@ -110,12 +113,20 @@ public final class GrpcKeyspaces implements Keyspaces {
     }
 
     private KeyspaceDetails changed(CompletableFuture<ChangeKeyspaceResponse> response) {
-        return KeyspaceMapper.details(blocking.await(response).getKeyspace());
+        return KeyspaceMapper.details(awaitNewer(response).getKeyspace());
+    }
+
+    private <R> R awaitNewer(CompletableFuture<R> response) {
+        try {
+            return blocking.await(response);
+        } catch (MusterException e) {
+            throw UpgradeAdvice.add(e, "a rate, a share or a change of a keyspace", LIFE_CYCLE_LEVEL);
+        }
     }
 
     @Override
     public void allowNew() {
-        blocking.await(calls.write(KeyspacesGrpc.getAllowNewMethod(), AllowNewKeyspacesRequest.getDefaultInstance()));
+        awaitNewer(calls.write(KeyspacesGrpc.getAllowNewMethod(), AllowNewKeyspacesRequest.getDefaultInstance()));
     }
 
     @Override

@@ -9,20 +9,28 @@ import dev.muster.client.internal.loop.Futures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Says what to do about a request that needs feature level 5. An older node only names the method or field that it lacks. Stateless. */
+/**
+ * Says what to do about a request that needs a higher feature level. An older node only names the method or field that
+ * it lacks. Stateless.
+ */
 public final class UpgradeAdvice {
     private UpgradeAdvice() {}
 
     /** Returns the failure of a call of this feature, with advice if the cluster does not support it. */
     public static MusterException add(MusterException failure, String feature) {
+        return add(failure, feature, 5);
+    }
+
+    /** The same for a feature of another level than 5. Release 0.N.0 has brought level N. */
+    public static MusterException add(MusterException failure, String feature, int level) {
         if (failure.reason() != Reason.UNSUPPORTED) {
             return failure;
         }
         return new MusterException(
                 Reason.UNSUPPORTED,
                 failure.fate(),
-                feature + " needs feature level 5, which is not active: when all nodes run release 0.5.0 or newer, use"
-                        + " 'muster upgrade finish'",
+                feature + " needs feature level " + level + ", which is not active: when all nodes run release 0."
+                        + level + ".0 or newer, use 'muster upgrade finish'",
                 0,
                 failure);
     }

@@ -20,7 +20,7 @@ final class FieldLimits {
             "muster.v1.Instance.endpoints",
             "muster.v1.BatchRequest.changes",
             "muster.v1.AcknowledgeLossesRequest.losses",
-            "muster.v1.NextKeySetRequest.size",
+            "muster.v1.AdvanceKeyspaceRequest.to",
             "muster.v1.RenewLockRequest.handle",
             "muster.v1.NumberRange.first",
             "muster.v1.NumberRange.last",
@@ -42,7 +42,15 @@ final class FieldLimits {
             entry("muster.v1.AcquireLockRequest.wait_millis", range(0, Limits.MAX_LOCK_WAIT_MILLIS)),
             entry("muster.v1.RenewLockRequest.keep_millis", range(0, Limits.MAX_TTL_MILLIS)),
             entry("muster.v1.ListLocksRequest.limit", range(0, Limits.MAX_LOCKS_PER_PAGE)),
-            entry("muster.v1.NextKeySetRequest.size", range(1, Limits.MAX_KEYSET_SIZE)),
+            entry("muster.v1.NextKeySetRequest.size", range(0, Limits.MAX_KEYSET_SIZE)),
+            entry("muster.v1.NextKeySetRequest.up_to", range(1, Limits.MAX_RESERVE_SET_SIZE)),
+            entry("muster.v1.NextKeySetRequest.in_reserve", range(0, Limits.MAX_KEY_BURST)),
+            entry("muster.v1.CreateKeyspaceRequest.rate", range(1, Limits.MAX_KEY_RATE)),
+            entry("muster.v1.CreateKeyspaceRequest.burst", range(1, Limits.MAX_KEY_BURST)),
+            entry("muster.v1.CreateKeyspaceRequest.share", range(1, Limits.MAX_KEY_SHARES)),
+            entry("muster.v1.CreateKeyspaceRequest.shares", range(2, Limits.MAX_KEY_SHARES)),
+            entry("muster.v1.UpdateKeyspaceRequest.rate", range(1, Limits.MAX_KEY_RATE)),
+            entry("muster.v1.UpdateKeyspaceRequest.burst", range(1, Limits.MAX_KEY_BURST)),
             entry("muster.v1.ListServicesRequest.page_size", range(0, Limits.MAX_PAGE_SIZE)),
             entry("muster.v1.ListInstancesRequest.page_size", range(0, Limits.MAX_PAGE_SIZE)),
             entry("muster.v1.ListEventsRequest.page_size", range(0, Limits.MAX_PAGE_SIZE)),
@@ -99,7 +107,7 @@ final class FieldLimits {
         return LIMITS.getOrDefault(field.getFullName(), Map.of());
     }
 
-    private static Map<String, Number> range(int lowest, int highest) {
+    private static Map<String, Number> range(long lowest, long highest) {
         return Map.of("minimum", lowest, "maximum", highest);
     }
 }

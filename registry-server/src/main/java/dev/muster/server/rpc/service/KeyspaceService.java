@@ -25,17 +25,21 @@ import dev.muster.v1.ReturnKeysRequest;
 import dev.muster.v1.ReturnKeysResponse;
 import dev.muster.v1.UpdateKeyspaceRequest;
 import io.grpc.stub.StreamObserver;
+import java.util.function.LongSupplier;
 
 /** Keyspaces outside sessions. Thread-safe. */
 public final class KeyspaceService extends KeyspacesGrpc.KeyspacesImplBase {
     private final Reads reads;
     private final Writes writes;
     private final Unary unary;
+    private final LongSupplier clock;
 
-    public KeyspaceService(Reads reads, Writes writes, Unary unary) {
+    /** Ceilings are shown for {@code clock}, the wall clock, because that of an idle registry stands still. */
+    public KeyspaceService(Reads reads, Writes writes, Unary unary, LongSupplier clock) {
         this.reads = reads;
         this.writes = writes;
         this.unary = unary;
+        this.clock = clock;
     }
 
     @Override
@@ -93,11 +97,11 @@ public final class KeyspaceService extends KeyspacesGrpc.KeyspacesImplBase {
 
     @Override
     public void list(ListKeyspacesRequest request, StreamObserver<ListKeyspacesResponse> observer) {
-        unary.read(observer, () -> reads.keyspaces(request, Caller.current()));
+        unary.read(observer, () -> reads.keyspaces(request, Caller.current(), clock));
     }
 
     @Override
     public void ledger(LedgerRequest request, StreamObserver<LedgerResponse> observer) {
-        unary.read(observer, () -> reads.ledger(request, Caller.current()));
+        unary.read(observer, () -> reads.ledger(request, Caller.current(), clock));
     }
 }

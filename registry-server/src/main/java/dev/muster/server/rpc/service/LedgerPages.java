@@ -22,19 +22,19 @@ import java.util.List;
 final class LedgerPages {
     private LedgerPages() {}
 
-    static ListKeyspacesResponse list(RegistryState state, Header header, Visibility visibility) {
+    static ListKeyspacesResponse list(RegistryState state, Header header, Visibility visibility, long nowMillis) {
         ListKeyspacesResponse.Builder list = ListKeyspacesResponse.newBuilder()
                 .setHeader(header)
                 .setNewOnesClosed(state.keyspaces().closesNewOnes());
         for (Keyspace keyspace : state.keyspaces().all()) {
             if (visibility.includes(keyspace)) {
-                list.addKeyspaces(KeyspaceMessages.of(keyspace, state.epochId(), state.clockMillis()));
+                list.addKeyspaces(KeyspaceMessages.of(keyspace, state.epochId(), nowMillis));
             }
         }
         return list.build();
     }
 
-    static LedgerResponse page(RegistryState state, LedgerRequest request, Header header) {
+    static LedgerResponse page(RegistryState state, LedgerRequest request, Header header, long nowMillis) {
         Keyspace keyspace = state.keyspaces().get(request.getKeyspace());
         if (keyspace == null) {
             throw Rejection.keyspaceNotFound(request.getKeyspace());
@@ -44,7 +44,7 @@ final class LedgerPages {
                 request.hasAbove() ? Uint128.of(request.getAbove()) : null, request.getSinceMillis(), size + 1);
         LedgerResponse.Builder page = LedgerResponse.newBuilder()
                 .setHeader(header)
-                .setKeyspace(KeyspaceMessages.of(keyspace, state.epochId(), state.clockMillis()))
+                .setKeyspace(KeyspaceMessages.of(keyspace, state.epochId(), nowMillis))
                 .setMore(ranges.size() > size);
         ranges.stream().limit(size).map(KeyRange::toProto).forEach(page::addRanges);
         return page.build();

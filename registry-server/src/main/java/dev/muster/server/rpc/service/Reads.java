@@ -30,6 +30,7 @@ import io.grpc.Context;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -148,22 +149,23 @@ public final class Reads {
         return admit(read).thenCompose(nothing -> queue.run(call, search));
     }
 
-    CompletableFuture<ListKeyspacesResponse> keyspaces(ListKeyspacesRequest request, Caller caller) {
+    CompletableFuture<ListKeyspacesResponse> keyspaces(
+            ListKeyspacesRequest request, Caller caller, LongSupplier clock) {
         Validation.read(request.getRead());
         return admit(request.getRead()).thenApply(nothing -> {
             long age = age(request.getRead());
             RegistryState state = replica.state();
-            return LedgerPages.list(state, state.header(age), visibility(caller));
+            return LedgerPages.list(state, state.header(age), visibility(caller), clock.getAsLong());
         });
     }
 
-    CompletableFuture<LedgerResponse> ledger(LedgerRequest request, Caller caller) {
+    CompletableFuture<LedgerResponse> ledger(LedgerRequest request, Caller caller, LongSupplier clock) {
         replica.rules().keyspaces().ledger(request);
         return admit(request.getRead()).thenApply(nothing -> {
             long age = age(request.getRead());
             RegistryState state = replica.state();
             AccessGate.check(state.access(), caller.identity(), request);
-            return LedgerPages.page(state, request, state.header(age));
+            return LedgerPages.page(state, request, state.header(age), clock.getAsLong());
         });
     }
 

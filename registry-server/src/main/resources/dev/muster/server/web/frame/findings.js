@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the line at the top says about nodes, services and sites. It is green only if all of them are known to be well. */
+/** What the line at the top says about nodes, services, sites and keyspaces. It is green only if all are well. */
 import { html } from '../base/html.js';
 import { WORST_FIRST, sortedBy } from '../base/order.js';
 import { consoleAt, isProxied, link } from '../base/route.js';
 import { count, localTime, number, timeOfDay } from '../base/text.js';
+import { judgeKeyspace } from '../data/keyspaces.js';
 import { lacksMajority } from '../data/members.js';
 import { isFailedOver } from '../data/sites.js';
 import { nodeFindings } from './node-findings.js';
@@ -101,11 +102,23 @@ function aboutSites({ value: { sites, failovers } = { sites: [], failovers: [] }
   return sentences.length ? [{ level: 'warn', text: sentences.join(' '), href }] : [];
 }
 
+/** @type {(keyspaces: Context['keyspaces']) => Finding[]} */
+function aboutKeyspaces({ value = [], error }) {
+  const href = link(['keyspaces']);
+  if (error) {
+    return error.needsToken ? [] : [{ level: 'off', text: 'The state of the keyspaces is not known.', href }];
+  }
+  const troubled = value.map((each) => ({ name: each.name, ...judgeKeyspace(each) })).filter(({ remedy }) => remedy);
+  const [worst, ...others] = sortedBy(troubled, ({ level }) => WORST_FIRST.indexOf(level));
+  const more = others.length ? ` ${count(others.length, 'other keyspace needs', 'others need')} attention.` : '';
+  return worst ? [{ level: worst.level, text: `Keyspace ${worst.name}: ${worst.text}.${more}`, href }] : [];
+}
+
 /**
  * Returns all findings, the worst first.
  * @type {(context: Context) => Finding[]}
  */
-export function findings({ cluster, fleet, sites }) {
+export function findings({ cluster, fleet, sites, keyspaces }) {
   if (cluster.error) {
     return [
       cluster.error.needsToken ? { level: 'off', text: 'Nothing is known without a token.' } : disconnected(cluster),
@@ -121,6 +134,7 @@ export function findings({ cluster, fleet, sites }) {
   const services = aboutServices(fleet);
   // Without a leader nothing expires, so good news about services may be old.
   const isDoubtful = nodes[0].level === 'bad' && ['ok', 'minor'].includes(services.level);
-  const all = [...nodes, ...(isDoubtful ? [] : [services]), ...aboutSites(sites), ...aboutCoverage(fleet)];
+  const others = [...aboutSites(sites), ...aboutKeyspaces(keyspaces), ...aboutCoverage(fleet)];
+  const all = [...nodes, ...(isDoubtful ? [] : [services]), ...others];
   return sortedBy(all, ({ level }) => WORST_FIRST.indexOf(level));
 }

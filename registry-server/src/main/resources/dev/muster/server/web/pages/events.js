@@ -21,7 +21,7 @@ const TYPES = [
   ['cluster-created,leader-changed,clock-jump,feature-level-raised,quota-changed,restored,node-report', 'Leader and nodes'],
   ['maintenance-started,maintenance-ended', 'Maintenance'],
   [KEEPER_EVENTS, 'Keepers and applications'],
-  ['keyspace-created,keyset-issued,keys-returned,keysets-skipped,keyspace-resumed', 'Keyspaces'],
+  ['keyspace-created,keyset-issued,keys-returned,keysets-skipped,keyspace-resumed,keyspace-changed', 'Keyspaces'],
   ['access-changed', 'Access'],
 ];
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The ledger of one keyspace. */
 import { html } from '../base/html.js';
-import { count, words } from '../base/text.js';
+import { count, number, words } from '../base/text.js';
 import { path, read } from '../data/api.js';
 import { Card, Empty, Facts } from '../parts/blocks.js';
 import { Literal, Time } from '../parts/inline.js';
@@ -41,6 +41,9 @@ const keyOf = ({ first }) => first;
 /** @type {View<typeof load>} */
 export function view({ keyspace, ranges, more }) {
   const facts = [['State', KeyspaceState(keyspace)], ...COUNTS.map(({ title, cell }) => [title, cell(keyspace)])];
+  if (keyspace.rate) {
+    facts.push(['Rate', `${number(keyspace.rate.perSecond)} a second`]);
+  }
   const ledger = ranges.length
     ? html`<${Table} label="Ledger" columns=${COLUMNS} rows=${ranges} keyOf=${keyOf} />`
     : html`<${Empty} icon="keyspaces" title="No number was issued" />`;

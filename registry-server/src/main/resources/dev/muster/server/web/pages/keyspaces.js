@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** All keyspaces, closed and exhausted ones first. */
+/** All keyspaces, the worst first. */
 import { html } from '../base/html.js';
-import { sortedBy } from '../base/order.js';
+import { WORST_FIRST, sortedBy } from '../base/order.js';
 import { number } from '../base/text.js';
 import { read } from '../data/api.js';
+import { judgeKeyspace, usedPercent } from '../data/keyspaces.js';
 import { Card, Empty } from '../parts/blocks.js';
 import { Badge, Link } from '../parts/inline.js';
 import { Table } from '../parts/table.js';
@@ -15,11 +16,9 @@ export const title = () => 'Keyspaces';
 export const load = () => read('v1/keyspaces');
 
 /** @param {Keyspace} keyspace */
-export function KeyspaceState({ closed, next }) {
-  if (closed) {
-    return html`<${Badge} level="bad" text="closed by a restore" /><span class="hint">Next: muster keys resume</span>`;
-  }
-  return Badge(next === undefined ? { level: 'bad', text: 'no number left' } : { level: 'ok', text: 'open' });
+export function KeyspaceState(keyspace) {
+  const { level, text, remedy } = judgeKeyspace(keyspace);
+  return html`<${Badge} level=${level} text=${text} />${remedy && html`<span class="hint">Next: ${remedy}</span>`}`;
 }
 
 /**
@@ -32,7 +31,9 @@ const numberColumn = (title, field) => ({
   cell: ({ [field]: digits }) => digits !== undefined && number(BigInt(digits)),
 });
 
+/** @type {Column<Keyspace>[]} */
 export const COUNTS = [
+  { title: 'Used', style: 'number', cell: (keyspace) => `${usedPercent(keyspace)}%` },
   numberColumn('Next number', 'next'),
   numberColumn('Held', 'held'),
   numberColumn('Issued', 'issued'),
@@ -52,7 +53,7 @@ const COLUMNS = [
 
 /** @type {View<typeof load>} */
 export function view({ keyspaces }) {
-  const rows = sortedBy(keyspaces, ({ closed, next }) => (closed || next === undefined ? 0 : 1), keyOf);
+  const rows = sortedBy(keyspaces, (keyspace) => WORST_FIRST.indexOf(judgeKeyspace(keyspace).level), keyOf);
   return html`<${Card}>
     ${
       rows.length

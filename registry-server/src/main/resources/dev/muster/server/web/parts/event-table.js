@@ -72,7 +72,8 @@ function about(event) {
  */
 const nameOf = (event) =>
   INCIDENTS.get(event.kind) ??
-  words(event.kind || event.type) + (isUpdate(event) && event.status ? `, ${event.status}` : '');
+  words(event.type === 'keyspace-changed' ? event.type : event.kind || event.type) +
+    (isUpdate(event) && event.status ? `, ${event.status}` : '');
 
 /**
  * The cause, unless it repeats the type.
