@@ -24,7 +24,11 @@ export class Client implements AsyncDisposable {
   lookup(service: string, options?: Abortable): Promise<Instance[]>;
   /** Acquires a lock. Rejects with the code `CONFLICT` at the end of the wait. A call that rejects holds nothing. */
   lock(name: string, options?: LockOptions & Abortable): Promise<Lock>;
-  /** Takes a number that nobody else gets. */
+  /**
+   * Takes a number that nobody else gets: from the reserve if the keyspace has one, or else with one write.
+   *
+   * `JSON.stringify` rejects a `bigint`. Pass `String(number)`, or `Number(number)` for a keyspace of up to 53 bits.
+   */
   nextNumber(keyspace: string, options?: Abortable): Promise<bigint>;
   /** Takes consecutive numbers with one write. After `UNKNOWN_OUTCOME` or an abort the keyspace may have a gap. */
   nextNumbers(keyspace: string, count: number, options?: Abortable): Promise<{ first: bigint; last: bigint }>;
@@ -40,6 +44,11 @@ export interface ClientOptions {
   namespace?: string;
   /** How long a call waits for the registry. Default: 10,000. */
   timeout?: number;
+  /**
+   * For how long the numbers that `nextNumber` fetches in advance should last, up to a day: for all keyspaces, or by
+   * their names. Default: 600,000 for a keyspace with a rate, and otherwise 0.
+   */
+  reserve?: number | Readonly<Record<string, number>>;
   /** Default: `MUSTER_TOKEN`. */
   token?: string;
   /** Default: `MUSTER_TOKEN_FILE`. Like the files for TLS, it is read again when it changes. */

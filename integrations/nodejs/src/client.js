@@ -7,6 +7,7 @@ import { readInstance } from './instance.js';
 import { Lock } from './lock.js';
 import { DEFAULT_LOGGER, harmless } from './logger.js';
 import { Node } from './node.js';
+import { Numbers } from './numbers.js';
 import { Registration } from './registration.js';
 import { serve } from './serve.js';
 import { Task } from './task.js';
@@ -15,7 +16,8 @@ import { View } from './view.js';
 
 /** @import * as api from '../index.js' */
 
-const OPTIONS = ['endpoints', 'namespace', 'timeout', 'token', 'tokenFile', 'cacert', 'cert', 'key', 'logger'];
+const CREDENTIALS = ['token', 'tokenFile', 'cacert', 'cert', 'key'];
+const OPTIONS = ['endpoints', 'namespace', 'timeout', 'reserve', ...CREDENTIALS, 'logger'];
 
 /**
  * Documented in index.d.ts.
@@ -25,6 +27,7 @@ export class Client {
   /** @type {Map<Task, Registration | View | Lock>} */ #tasks = new Map();
   #transport;
   #namespace;
+  #numbers;
   #closed = false;
 
   /** @param {api.ClientOptions} [options] */
@@ -48,6 +51,7 @@ export class Client {
       timeout: checkTime('timeout', timeout, 1),
       logger: harmless(logger),
     });
+    this.#numbers = new Numbers(this.#transport, options.reserve);
   }
 
   /** @type {api.Client['register']} */
@@ -99,22 +103,23 @@ export class Client {
 
   /** @type {api.Client['nextNumber']} */
   async nextNumber(keyspace, options) {
-    return (await this.nextNumbers(keyspace, 1, options)).first;
+    if (options !== undefined) checkKeys('options', options, ['signal']);
+    this.#checkOpen();
+    return this.#numbers.nextNumber(keyspace, options?.signal);
   }
 
   /** @type {api.Client['nextNumbers']} */
   async nextNumbers(keyspace, count, options = {}) {
     checkKeys('options', options, ['signal']);
     checkNumber('count', count, 1, 2 ** 20);
-    const request = { body: { size: count }, signal: options.signal };
-    const { body } = await this.#openTransport().writeOnce(path`/v1/keyspaces/${keyspace}/next`, request);
-    return { first: BigInt(body.first), last: BigInt(body.last) };
+    this.#checkOpen();
+    return this.#numbers.nextNumbers(keyspace, count, options.signal);
   }
 
   async close() {
     await Promise.all(Array.from(this.#tasks.values(), (owned) => owned instanceof Registration && owned.close()));
     this.#closed = true;
-    await Promise.all(Array.from(this.#tasks.keys(), (task) => task.abandon()));
+    await Promise.all([this.#numbers.close(), ...Array.from(this.#tasks.keys(), (task) => task.abandon())]);
     for (const node of this.#transport.nodes) node.disconnect();
   }
 
@@ -122,8 +127,12 @@ export class Client {
     return this.close();
   }
 
-  #openTransport() {
+  #checkOpen() {
     if (this.#closed) throw new MusterError('CANCELLED', 'the client is closed');
+  }
+
+  #openTransport() {
+    this.#checkOpen();
     return this.#transport;
   }
 

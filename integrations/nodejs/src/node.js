@@ -14,6 +14,7 @@ import { now } from './time.js';
  * @property {number} patience the time until the response has to begin
  * @property {number} [silence] the longest gap within the response
  * @property {AbortSignal} [signal]
+ * @property {boolean} [ref] whether the request keeps the process alive
  *
  * @typedef {{ status?: number, retryAfter?: string, chunks: AsyncIterable<string> }} Response
  */
@@ -59,18 +60,19 @@ export class Node {
    * @param {Request} request
    * @returns {Promise<Response>}
    */
-  send({ method, path, headers, body, patience, silence = patience, signal }) {
+  send({ method, path, headers, body, patience, silence = patience, signal, ref = true }) {
     const options = { method, path: this.#prefix + path, headers, agent: this.#agent, secureContext: this.#tls?.() };
     const request = (this.#tls ? https : http).request(this.url, options);
     let connected = false;
     let expired = false;
     request.once('socket', (socket) => {
+      if (!ref) socket.unref(); // The agent undoes that when it reuses the socket.
       if (socket.connecting) socket.once(this.#tls ? 'secureConnect' : 'connect', () => (connected = true));
       else connected = true;
       if (socket.connecting) for (const step of STEPS) socket.on(step, () => watchdog.progress());
     });
     const abort = () => request.destroy();
-    const watchdog = new Watchdog(() => {
+    const watchdog = new Watchdog(ref, () => {
       expired = true;
       const inHandshake = !connected && request.socket?.connecting === false;
       if (inHandshake) this.extraTime = Math.min(MAX_EXTRA_TIME, Math.max(this.extraTime, patience));
@@ -131,10 +133,15 @@ class Watchdog {
   /** @type {NodeJS.Timeout | undefined} */ #timer;
   /** @type {NodeJS.Immediate | undefined} */ #immediate;
   #expire;
+  #ref;
   #time = 0;
 
-  /** @param {() => void} expire */
-  constructor(expire) {
+  /**
+   * @param {boolean} ref
+   * @param {() => void} expire
+   */
+  constructor(ref, expire) {
+    this.#ref = ref;
     this.#expire = expire;
   }
 
@@ -143,6 +150,7 @@ class Watchdog {
     this.cancel();
     this.#time = time;
     this.#timer = setTimeout(() => (this.#immediate = setImmediate(this.#expire)), time);
+    if (!this.#ref) this.#timer.unref();
   }
 
   /** Starts again if the time is over, because the step had only waited for the event loop. */

@@ -14,8 +14,10 @@ export const now = () => performance.now();
  * Resolves to true after the time, or to false as soon as the signal aborts.
  * @param {number} time
  * @param {AbortSignal} [signal]
+ * @param {boolean} [ref] whether the pause keeps the process alive
  */
-export const pause = (time, signal) => setTimeout(Math.max(0, time), true, { signal }).catch(() => false);
+export const pause = (time, signal, ref = true) =>
+  setTimeout(Math.max(0, time), true, { signal, ref }).catch(() => false);
 
 /**
  * Like `pause`, but needs no turn of the event loop if the time has come. In a blocked loop, each turn costs a block.

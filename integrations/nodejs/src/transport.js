@@ -19,6 +19,8 @@ const CLOCK_REVISIONS = 1e10;
 /** The older its position, the sooner an automatic key counts as forgotten. */
 const POSITION_LIFETIME = 10_000;
 
+const AT_CEILING = /^keyspace \S+ has \d+ numbers available now/;
+
 /**
  * A template tag that escapes the names in a path.
  * @param {TemplateStringsArray} parts
@@ -35,7 +37,14 @@ export function path(parts, ...names) {
 export class Transport {
   lastFailure = 'no answer yet';
   /** Without bounds, a burst makes a slow node miss every time limit, and each repetition adds to its load. */
-  lanes = { calls: new Lane(8), views: new Lane(8), leases: new Lane(16), locks: new Lane(Infinity) };
+  lanes = {
+    calls: new Lane(8),
+    views: new Lane(8),
+    leases: new Lane(16),
+    locks: new Lane(Infinity),
+    /** These requests do not keep the process alive. */
+    reserves: new Lane(8),
+  };
   #epoch = { id: '', ordinal: 1, revision: 0 };
   #answeredAt = -Infinity;
   #position = { text: '', seenAt: -Infinity };
@@ -47,6 +56,10 @@ export class Transport {
     this.timeout = timeout;
     this.logger = logger;
     this.#token = token;
+  }
+
+  get epochId() {
+    return this.#epoch.id;
   }
 
   /**
@@ -90,10 +103,11 @@ export class Transport {
         break;
       }
       const node = this.choose();
+      const ref = lane !== 'reserves';
       const sentAt = now();
       try {
         const allowed = Math.min(wait + limit + node.extraTime, deadline - sentAt);
-        const response = await this.#send(node, { ...request, patience: allowed });
+        const response = await this.#send(node, { ...request, patience: allowed, ref });
         const answer = await readJson(response);
         node.hasAnswered ||= Boolean(answer.epochId);
         if (response.status === 401) node.disconnect(); // A new connection may have a renewed certificate.
@@ -110,12 +124,17 @@ export class Transport {
           break;
         }
         uncertain ||= failure.uncertain;
+        if (key?.startsWith('muster-auto:') && AT_CEILING.test(failure.message)) {
+          // The registry has stored this refusal as the result of all attempts with the key.
+          request.headers = { 'idempotency-key': key.replace(/[^:]+$/, randomUUID()) };
+          uncertain = false;
+        }
         error = this.failed(node, failure);
         if (now() - sentAt > wait + limit / 2) limit *= 1.5; // All nodes may be slow.
         const delay = this.pauseAfter(failure) + backoff(failures, patience);
         if (now() + delay >= deadline) break;
         leave();
-        await pause(delay, signal);
+        await pause(delay, signal, ref);
       } finally {
         leave();
       }
@@ -130,12 +149,13 @@ export class Transport {
    * Posts with an automatic key if a recent answer has shown a position, and otherwise with an ordinary key.
    * @param {string} path
    * @param {{ body: Json, signal?: AbortSignal }} options
+   * @param {number} deadline
    */
-  async writeOnce(path, options) {
-    const deadline = now() + this.timeout;
+  async writeOnce(path, options, deadline) {
     if (now() - this.#position.seenAt < POSITION_LIFETIME) {
       try {
-        return await this.call('POST', path, { ...options, key: `muster-auto:${this.#position.text}:${randomUUID()}` });
+        const key = `muster-auto:${this.#position.text}:${randomUUID()}`;
+        return await this.call('POST', path, { ...options, key, timeout: deadline - now() });
       } catch (error) {
         // After an uncertain attempt, the code is UNKNOWN_OUTCOME.
         if (!(error instanceof MusterError) || error.code !== 'NOT_RETAINED') throw error;

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 from __future__ import annotations
 
+import _thread
 import asyncio
 import math
 import os
@@ -15,6 +16,7 @@ from ._instance import Endpoint, Instance, read_instance, write_endpoint
 from ._listener import Listener
 from ._lock import Lock
 from ._node import Node
+from ._numbers import Numbers
 from ._registration import Registration, State
 from ._task import Task, wait_for_end
 from ._transport import Transport, path
@@ -30,6 +32,8 @@ class Client:
         endpoints: The HTTP ports of all nodes, as ``host:port`` or URLs. Default: ``MUSTER_HTTP_ENDPOINTS``.
         namespace: Of services; locks and numbers have none. Default: ``MUSTER_NAMESPACE``, or ``default``.
         timeout: How long a call waits for the registry.
+        reserve: For how long the numbers that `next_number` fetches in advance should last, up to a day: for all
+            keyspaces, or by their names. Default: 600 for a keyspace with a rate, and otherwise 0.
         token, token_file: Default: ``MUSTER_TOKEN_FILE``, or ``MUSTER_TOKEN``. A changed file is read again.
         cacert, cert, key: PEM files, which turn TLS on and are read again when they change.
             Default: ``MUSTER_CACERT``, ``MUSTER_CERT`` and ``MUSTER_KEY``.
@@ -41,6 +45,7 @@ class Client:
         *,
         namespace: str | None = None,
         timeout: float = 10,
+        reserve: float | Mapping[str, float] | None = None,
         token: str | None = None,
         token_file: StrPath | None = None,
         cacert: StrPath | None = None,
@@ -49,6 +54,9 @@ class Client:
     ) -> None:
         env = os.environ.get
         _check_time("timeout", timeout, 0.001, 3600)
+        if reserve is not None:
+            for seconds in reserve.values() if isinstance(reserve, Mapping) else [reserve]:
+                _check_time("reserve", seconds, 0, 86400)
         if endpoints is None:
             endpoints = env("MUSTER_HTTP_ENDPOINTS", "")
         if isinstance(endpoints, str):
@@ -67,6 +75,8 @@ class Client:
         self._namespace = namespace or env("MUSTER_NAMESPACE") or "default"
         self._mutex = threading.RLock()  # A signal handler may close the client.
         self._tasks: WeakSet[Task] = WeakSet()  # The thread of a task keeps it alive.
+        self._numbers = Numbers(self._transport, reserve)
+        self._pid = os.getpid()
         self._closed = False
         _clients.add(self)
 
@@ -147,22 +157,24 @@ class Client:
         return tuple(map(read_instance, answer.body["instances"]))
 
     def next_number(self, keyspace: str) -> int:
-        """Take a number that nobody else gets."""
-        return self.next_numbers(keyspace, 1)[0]
+        """Take a number that nobody else gets: from the reserve if the keyspace has one, or else with one write."""
+        self._check_open()
+        return self._numbers.next_number(keyspace)
 
     def next_numbers(self, keyspace: str, count: int) -> range:
         """Take consecutive numbers with one write. After `UnknownOutcomeError` the keyspace may have a gap."""
         self._check_open()
-        answer = self._transport.write_once(path("keyspaces", keyspace, "next"), {"size": count})
-        return range(int(answer.body["first"]), int(answer.body["last"]) + 1)
+        return self._numbers.next_numbers(keyspace, count)
 
     def close(self) -> None:
         """Drain all registrations, and end views and waits. A held lock is lost, but taken until its release or ttl."""
+        self._notice_fork()
         with self._mutex:
             registrations = [task for task in self._tasks if isinstance(task, Registration)]
         _end_together(registrations)
         with self._mutex:
             self._closed = True
+        self._numbers.close()
         _end_together(list(self._tasks))
         for node in self._transport.nodes:
             node.disconnect()
@@ -184,6 +196,7 @@ class Client:
         await self.aclose()
 
     def _own(self, task: T) -> T:
+        self._notice_fork()
         with self._mutex:
             self._check_open()
             self._tasks.add(task)
@@ -191,8 +204,27 @@ class Client:
         return task
 
     def _check_open(self) -> None:
+        self._notice_fork()
         if self._closed:
             raise RuntimeError("the client is closed")
+
+    def _notice_fork(self) -> None:
+        """A server that is written in C, such as uWSGI, may fork without the hooks of Python."""
+        if self._pid != (pid := os.getpid()):
+            with _fork_mutexes.setdefault(pid, _thread.RLock()):
+                if self._pid != pid:
+                    self._continue_in_child()
+
+    def _continue_in_child(self) -> None:
+        """Views go on in the child. Connections, registrations, locks and reserves stay with the parent."""
+        self._numbers = self._numbers.for_child()
+        self._transport.reset_lanes()
+        for node in self._transport.nodes:
+            node.leave_to_parent()
+        self._mutex = threading.RLock()
+        with self._mutex:
+            self._pid = os.getpid()
+            self._tasks = WeakSet(task for task in self._tasks if task._continue_in_child())
 
 
 def _end_together(tasks: Iterable[Task]) -> None:
@@ -207,15 +239,11 @@ def _check_time(name: str, value: float, lowest: float, highest: float) -> None:
 
 
 def _after_fork() -> None:
-    """Views go on in the child. Connections, registrations and locks stay with the parent."""
     for client in _clients:
-        client._transport.reset_lanes()
-        for node in client._transport.nodes:
-            node.leave_to_parent()
-        client._mutex = threading.RLock()
-        client._tasks = WeakSet(task for task in client._tasks if task._continue_in_child())
+        client._continue_in_child()
 
 
 _clients: WeakSet[Client] = WeakSet()
+_fork_mutexes: dict[int, _thread.RLock] = {}  # By pid, because a thread of the parent may hold its mutex.
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=_after_fork)

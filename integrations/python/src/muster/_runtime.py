@@ -86,6 +86,18 @@ def start_thread(name: str, work: Callable[[], object]) -> None:
     threading.Thread(target=run, name=f"muster {name}", daemon=True).start()
 
 
+def start_without_waiting(work: Callable[[], object]) -> None:
+    """Like `start_thread`, for short work. Under gevent, a fork right after `Thread.start` fails an assertion."""
+    pid = os.getpid()
+
+    def run() -> None:
+        with suppress(ForkedError):
+            check_process(pid)
+            work()
+
+    _thread.start_new_thread(run, ())
+
+
 def start_native_thread(function: Callable[[], object]) -> None:
     """Start a thread of the operating system, which runs even if the calling thread never yields to greenlets."""
     monkey = sys.modules.get("gevent.monkey")

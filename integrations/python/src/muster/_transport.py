@@ -27,6 +27,7 @@ Json = dict[str, Any]
 TRANSIENT = {"UNAVAILABLE", "UNKNOWN_OUTCOME", "TOO_OLD", "STALE_TERM", "REQUEST_TIMEOUT"}
 CLOCK_REVISIONS = 10**10  # From here on, the revision tells which of two restores of one day is the later one.
 POSITION_LIFETIME = 10  # The older its position, the sooner an automatic key counts as forgotten.
+AT_CEILING = re.compile(r"keyspace \S+ has \d+ numbers available now")
 
 
 class Answer(NamedTuple):
@@ -124,6 +125,9 @@ class Transport:
                     break
                 except Retry as retry:
                     uncertain |= retry.uncertain
+                    if key and key.startswith("muster-auto:") and AT_CEILING.match(str(retry)):
+                        # The registry has stored this refusal as the result of all attempts with the key.
+                        headers, uncertain = {"Idempotency-Key": f"{key.rpartition(':')[0]}:{uuid4()}"}, False
                     error, after = self.failed(node, retry), self.pause_after(retry)
             if monotonic() - now >= wait + limit:
                 limit *= 1.5  # All nodes may be slow.
@@ -133,13 +137,13 @@ class Transport:
             raise UnknownOutcomeError(f"{method} {target} may be executed, now or later: {error}") from error
         raise error
 
-    def write_once(self, target: str, body: Json) -> Answer:
+    def write_once(self, target: str, body: Json, deadline: float) -> Answer:
         """Post with an automatic key if a recent answer has shown a position, and otherwise with an ordinary key."""
         position, seen_at = self._position
-        deadline = monotonic() + self.timeout
         if monotonic() - seen_at < POSITION_LIFETIME:
             try:
-                return self.call("POST", target, body, key=f"muster-auto:{position}:{uuid4()}")
+                key = f"muster-auto:{position}:{uuid4()}"
+                return self.call("POST", target, body, key=key, timeout=deadline - monotonic())
             except MusterError as error:
                 if error.code != "NOT_RETAINED":  # After an uncertain attempt, the code is UNKNOWN_OUTCOME.
                     raise
@@ -187,6 +191,9 @@ class Transport:
     def pause_after(self, retry: Retry) -> float:
         """Return the least time until the next attempt. Call `failed` first."""
         return max(0, self.choose().failed_at + retry.after - monotonic()) if retry.node_full else retry.after
+
+    def epoch_id(self) -> str:
+        return self._epoch[0]
 
     def check_epoch(self, body: Json) -> None:
         """Follow a restore, and never go back to the cluster that it has replaced."""

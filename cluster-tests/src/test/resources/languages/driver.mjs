@@ -22,6 +22,12 @@ const commands = {
   age: () => Math.round(Math.min(view.age, 3_600_000)),
   lookup: async (service) => ids(await client.lookup(service)),
   number: (keyspace) => client.nextNumber(keyspace),
+  async reach(keyspace, lowest) {
+    for (;;) {
+      const number = await client.nextNumber(keyspace);
+      if (number >= BigInt(lowest)) return number;
+    }
+  },
   async lock(name, ttl, wait) {
     lock = await client.lock(name, { ttl: ttl * 1000, wait: wait * 1000 });
     losses = 0;

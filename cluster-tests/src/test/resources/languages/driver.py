@@ -43,6 +43,11 @@ class Commands:
     def number(self, keyspace):
         return client.next_number(keyspace)
 
+    def reach(self, keyspace, lowest):
+        while (number := client.next_number(keyspace)) < int(lowest):
+            pass
+        return number
+
     def lock(self, name, ttl, wait):
         self._losses = []
         self._lock = client.lock(name, ttl=int(ttl), wait=int(wait), on_lost=self._losses.append).acquire()

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.muster.client.KeyspaceSpec;
-import dev.muster.client.Keyspaces;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
 import dev.muster.support.Seeds;
@@ -160,10 +158,7 @@ final class PackagesTest {
     }
 
     private void runFirstBlocks(Path sources) throws IOException {
-        Keyspaces keyspaces = cluster.client().keyspaces();
-        if (keyspaces.list().isEmpty()) {
-            keyspaces.create(KeyspaceSpec.of("invoice"));
-        }
+        HttpKeyspaces.send(cluster, "PUT", "invoice", "{\"rate\":1000}");
         runFirstBlock(sources.resolve("docs/using/python.md"), "python", Program.python(), "first.py");
         runFirstBlock(sources.resolve("docs/using/nodejs.md"), "js", Program.node(), "first.mjs");
     }
