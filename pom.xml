@@ -558,6 +558,8 @@
         <module>integrations/tests/bridge-spring/3</module>
         <module>integrations/tests/bridge-spring/4</module>
         <module>integrations/tests/bridge-orbitz-client</module>
+        <module>integrations/tests/spring-jpa</module>
+        <module>integrations/tests/spring-jpa/3</module>
         <module>benchmarks/eureka</module>
         <module>examples</module>
       </modules>
@@ -767,6 +769,7 @@
         <module>integrations/tests/spring-boot-4</module>
         <module>integrations/tests/spring-boot-4/4.0</module>
         <module>integrations/tests/spring-boot-4/4.2</module>
+        <module>integrations/tests/spring-jpa/4</module>
         <module>integrations/tests/eureka-migration</module>
       </modules>
     </profile>

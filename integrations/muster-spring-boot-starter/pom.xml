@@ -123,6 +123,23 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Only to compile @MusterId. Its tests are in integrations/tests/spring-jpa. -->
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <scope>provided</scope>
@@ -191,6 +208,8 @@
         <configuration>
           <classpathDependencyExcludes>
             <exclude>org.springframework.boot:spring-boot-health</exclude>
+            <exclude>org.hibernate.orm:hibernate-core</exclude>
+            <exclude>jakarta.persistence:jakarta.persistence-api</exclude>
           </classpathDependencyExcludes>
         </configuration>
       </plugin>

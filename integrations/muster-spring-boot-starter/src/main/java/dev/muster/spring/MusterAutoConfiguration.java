@@ -23,11 +23,12 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 /** Creates the client and registers the application. Does not need Spring Cloud. */
 @AutoConfiguration
-@EnableConfigurationProperties(MusterProperties.class)
+@EnableConfigurationProperties({MusterProperties.class, MusterIdProperties.class})
 @ConditionalOnProperty(name = "muster.enabled", matchIfMissing = true)
 public class MusterAutoConfiguration {
     private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
     private static final Duration HEALTH_PAUSE = Duration.ofSeconds(5);
+    private static final Duration KEYSPACE_PAUSE = Duration.ofSeconds(15);
     /** The switches of Actuator for a health indicator. */
     private static final String SHOWS_HEALTH =
             "${management.health.muster.enabled:${management.health.defaults.enabled:true}}";
@@ -96,10 +97,15 @@ public class MusterAutoConfiguration {
     @ConditionalOnExpression(SHOWS_HEALTH)
     static class HealthOfBoot3 {
         @Bean
+        KeyspaceWarnings musterKeyspaceWarnings(MusterClient client) {
+            return new KeyspaceWarnings(client, KEYSPACE_PAUSE);
+        }
+
+        @Bean
         org.springframework.boot.actuate.health.HealthIndicator musterHealthIndicator(
-                MusterClient client, ApplicationRegistration application) {
+                MusterClient client, ApplicationRegistration application, KeyspaceWarnings keyspaces) {
             return () -> {
-                RegistrationHealth health = RegistrationHealth.of(client, application);
+                RegistrationHealth health = RegistrationHealth.of(client, application, keyspaces.current());
                 return org.springframework.boot.actuate.health.Health.status(health.status())
                         .withDetails(health.details())
                         .build();
@@ -113,9 +119,15 @@ public class MusterAutoConfiguration {
     @ConditionalOnExpression(SHOWS_HEALTH)
     static class HealthOfBoot4 {
         @Bean
-        HealthIndicator musterHealthIndicator(MusterClient client, ApplicationRegistration application) {
+        KeyspaceWarnings musterKeyspaceWarnings(MusterClient client) {
+            return new KeyspaceWarnings(client, KEYSPACE_PAUSE);
+        }
+
+        @Bean
+        HealthIndicator musterHealthIndicator(
+                MusterClient client, ApplicationRegistration application, KeyspaceWarnings keyspaces) {
             return () -> {
-                RegistrationHealth health = RegistrationHealth.of(client, application);
+                RegistrationHealth health = RegistrationHealth.of(client, application, keyspaces.current());
                 return Health.status(health.status())
                         .withDetails(health.details())
                         .build();

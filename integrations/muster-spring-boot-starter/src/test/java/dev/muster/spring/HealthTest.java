@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.muster.client.InstanceStatus;
 import dev.muster.client.InstanceUpdate;
+import dev.muster.client.Key;
+import dev.muster.client.KeyspaceSpec;
 import dev.muster.client.LookupQuery;
 import dev.muster.client.MusterClient;
 import dev.muster.client.ServiceInstance;
@@ -63,6 +65,29 @@ final class HealthTest {
             Files.delete(data);
             muster.await("orders", 0);
         }
+    }
+
+    @Test
+    void theDetailsNameTheOwnKeyspacesWithAProblem() {
+        ConfigurableApplicationContext application =
+                applications.run(Application.class, "orders", "--management.endpoint.health.show-details=always");
+        MusterClient client = application.getBean(MusterClient.class);
+        for (String name : List.of("ample", "scarce", "spent", "ended", "foreign")) {
+            client.keyspaces().create(KeyspaceSpec.of(name).start(Key.of(1_001)).max(Key.of(1_100)));
+        }
+        client.keyspace("ample").nextSet(89);
+        client.keyspace("scarce").nextSet(90);
+        client.keyspace("spent").nextSet(100);
+        client.keyspace("ended").nextSet(1);
+        client.keyspace("missing");
+        client.keyspaces().retire("ended");
+        client.keyspaces().retire("foreign");
+        application.getBean(KeyspaceWarnings.class).refresh();
+
+        await().untilAsserted(() -> assertThat(health(application))
+                .contains("scarce has used 90 %", "spent is exhausted", "ended is retired", "missing cannot be read")
+                .containsPattern("\"muster\":\\{(\"details\":\\{[^}]*},)?\"status\":\"UP\"")
+                .doesNotContain("keyspace ample", "keyspace foreign"));
     }
 
     @Test

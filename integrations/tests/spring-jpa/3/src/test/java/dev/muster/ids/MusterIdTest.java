@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.ids;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.muster.client.Key;
+import dev.muster.client.KeyspaceSpec;
+import dev.muster.client.Keyspaces;
+import dev.muster.junit.MusterExtension;
+import dev.muster.spring.jpa.MusterId;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.MappedSuperclass;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+
+@Tag("long")
+final class MusterIdTest {
+    @RegisterExtension
+    static final MusterExtension muster = new MusterExtension();
+
+    @EnableAutoConfiguration
+    static class Application {}
+
+    @Entity(name = "Bill")
+    static class Bill {
+        @Id
+        @MusterId("bill")
+        long id;
+    }
+
+    @Entity(name = "Ticket")
+    static class Ticket {
+        @Id
+        @MusterId("ticket")
+        Integer id;
+    }
+
+    @Entity(name = "Parcel")
+    static class Parcel {
+        @Id
+        @MusterId("wide")
+        BigInteger id;
+    }
+
+    @Entity(name = "Voucher")
+    static class Voucher {
+        @Id
+        @MusterId("late")
+        String id;
+    }
+
+    @Entity(name = "Wrong")
+    static class Wrong {
+        @Id
+        @MusterId("bill")
+        Double id;
+    }
+
+    @MappedSuperclass
+    static class Base<T> {
+        private T id;
+
+        @Id
+        @MusterId("bill")
+        T getId() {
+            return id;
+        }
+
+        void setId(T id) {
+            this.id = id;
+        }
+    }
+
+    @Entity(name = "Refund")
+    static class Refund extends Base<Long> {}
+
+    @Test
+    void idsOfEachTypeComeFromTheirKeyspaces() {
+        Keyspaces keyspaces = muster.client().keyspaces();
+        keyspaces.create(KeyspaceSpec.of("bill").start(Key.of(1_000)).rate(1_000));
+        keyspaces.create(KeyspaceSpec.of("ticket").start(Key.of(Integer.MAX_VALUE)));
+        keyspaces.create(KeyspaceSpec.of("wide").width(80).start(new Key(1, 0)));
+        try (ConfigurableApplicationContext application = run(
+                List.of(Bill.class, Refund.class, Ticket.class, Parcel.class, Voucher.class),
+                "--muster.ids.reserve=1m",
+                "--muster.ids.reserves.ticket=0")) {
+            assertThat(keyspaces.details("bill").info().issued())
+                    .as("fetched at the start")
+                    .isEqualTo(16);
+            assertThat(keyspaces.details("ticket").info().next()).contains(Key.of(Integer.MAX_VALUE));
+
+            assertThat(insert(application, new Bill())).isEqualTo(1_000L);
+            assertThat(insert(application, new Refund())).isEqualTo(1_001L);
+            assertThat(insert(application, new Parcel())).isEqualTo(BigInteger.TWO.pow(64));
+            assertThat(insert(application, new Ticket())).isEqualTo(Integer.MAX_VALUE);
+            assertThatThrownBy(() -> insert(application, new Ticket())).hasMessageContaining("31 bits");
+
+            assertThatThrownBy(() -> insert(application, new Voucher())).hasMessageContaining("NOT_FOUND");
+            keyspaces.create(KeyspaceSpec.of("late").start(Key.of(7)));
+            assertThat(insert(application, new Voucher())).isEqualTo("7");
+        }
+    }
+
+    @Test
+    void aWrongTypeOrReserveFailsTheStart() {
+        assertThatThrownBy(() -> run(List.of(Wrong.class))).hasStackTraceContaining("expected: the type long");
+        assertThatThrownBy(() -> run(List.of(Bill.class), "--muster.ids.reserve=2d"))
+                .hasStackTraceContaining("expected: 0 to 24 hours");
+    }
+
+    @Test
+    void withoutAClientOnlyInsertsFail() {
+        try (ConfigurableApplicationContext application = run(List.of(Bill.class), "--muster.enabled=false")) {
+            assertThatThrownBy(() -> insert(application, new Bill())).hasMessageContaining("has no client");
+        }
+    }
+
+    private static ConfigurableApplicationContext run(List<Class<?>> entities, String... arguments) {
+        SpringApplication application = new SpringApplication(Application.class);
+        application.setDefaultProperties(Map.of(
+                "muster.endpoints",
+                muster.endpoint(),
+                "muster.discovery.register",
+                false,
+                "spring.application.name",
+                "ids"));
+        PersistenceManagedTypes types =
+                PersistenceManagedTypes.of(entities.stream().map(Class::getName).toArray(String[]::new));
+        application.addInitializers(context -> context.getBeanFactory().registerSingleton("entities", types));
+        return application.run(arguments);
+    }
+
+    private static Object insert(ConfigurableApplicationContext application, Object entity) {
+        EntityManagerFactory factory = application.getBean(EntityManagerFactory.class);
+        try (EntityManager entities = factory.createEntityManager()) {
+            entities.persist(entity);
+            entities.getTransaction().begin();
+            entities.getTransaction().commit();
+            return factory.getPersistenceUnitUtil().getIdentifier(entity);
+        }
+    }
+}
