@@ -69,7 +69,7 @@ final class KeyspaceRateTest {
         accept("keyspace invoice rate=3 burst=100");
         Keyspace before = keyspace("invoice");
         now += 333;
-        accept("update-keys invoice rate=3 burst=1");
+        accept("update-keys invoice rate=4 burst=1");
 
         for (long time = now - 2_000; time < now + 2_000; time++) {
             assertThat(keyspace("invoice").available(time)).isGreaterThanOrEqualTo(before.available(time));
@@ -77,6 +77,18 @@ final class KeyspaceRateTest {
     }
 
     @Test
+void anUpdateRefillsTheBurstAndRepairsACeilingFromTheFuture() {
+ now += 1_000_000;
+ accept("keyspace invoice rate=10 burst=100");
+ accept("next invoice 100");
+ now -= 1_000_000;
+
+ accept("update-keys invoice rate=10 burst=100");
+
+ assertThat(keyspace("invoice").available(now + 1_000)).isEqualTo(110);
+}
+
+@Test
     void theHighestRateDoesNotOverflow() {
         accept("keyspace invoice width=95 rate=" + Limits.MAX_KEY_RATE + " burst=" + Limits.MAX_KEY_BURST);
         now = Limits.MAX_CLOCK_MILLIS;

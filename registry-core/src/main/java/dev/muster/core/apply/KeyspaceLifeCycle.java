@@ -170,7 +170,7 @@ final class KeyspaceLifeCycle {
                     ceiling.rate() + " to " + Limits.MAX_KEY_RATE
                             + "; a rate is never lowered, because backups rely on it");
         }
-        if (ceiling != null && rate == ceiling.rate() && (burst == 0 || burst == ceiling.burst())) {
+        if (ceiling != null && rate == ceiling.rate() && keyspace.available(draft.stampMillis()) >= burst) {
             return keyspace;
         }
         Keyspace raised = keyspace.withRate(rate, burst, draft.stampMillis());

@@ -62,7 +62,7 @@ public record Ceiling(Uint128 base, long sinceMillis, long rate, long burst) {
      */
     Ceiling lifted(Uint128 mark, long nowMillis, long newRate, long newBurst) {
         return new Ceiling(
-                at(nowMillis).plus(1).max(mark.plus(newBurst)), Math.max(nowMillis, sinceMillis), newRate, newBurst);
+                at(nowMillis).plus(1).max(mark.plus(newBurst)), nowMillis, newRate, newBurst);
     }
 
     long fingerprint() {
