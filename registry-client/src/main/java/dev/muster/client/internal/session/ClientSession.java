@@ -332,7 +332,7 @@ public final class ClientSession {
             requests.replyReceived(frame.getReplies(i));
         }
         // While requests wait, only their answers prove that the route works.
-        boolean progress = frame.getRepliesCount() > 0 || (!frame.hasEnd() && !hasRequests());
+        boolean progress = frame.getRepliesCount() > 0 || (!frame.hasEnd() && !requests.awaitsAnswer());
         if (progress && from.isOpen() && errorAfterKeepAlive == null) {
             router.served(traffic);
             router.requestsAnswered(frame.getRepliesCount());
@@ -413,7 +413,7 @@ public final class ClientSession {
         // The end of an open stream may only mean that its token is older than the one of the next stream.
         boolean refused = phase == Phase.CONNECTING && failure.isRefusal() && failures.isRefusedEverywhere();
         phase = Phase.BACKING_OFF;
-        pausesIdly = !hasRequests();
+        pausesIdly = !requests.awaitsAnswer();
         reportWait();
         Duration pause = router.sessionFailed(from.route(), failure, nodePool.isConnected(from.route()), lease.ttl())
                 .plus(backoff.next());
@@ -431,16 +431,12 @@ public final class ClientSession {
         List.copyOf(listeners).forEach(listener -> listener.sessionRefused(refusal));
     }
 
-    private boolean hasRequests() {
-        return !requests.isAllAnswered() || !requests.isIdle();
-    }
-
     /** Tells the router if an answer is due, and how urgently. */
     private void reportWait() {
         if (phase == Phase.IDLE || phase == Phase.CLOSED) {
             return;
         }
-        if (hasRequests()) {
+        if (requests.awaitsAnswer()) {
             router.awaits(traffic, Duration.ZERO);
         } else if (phase != Phase.OPEN || !lease.isAcknowledged()) {
             router.awaits(traffic, lease.slack());

@@ -126,9 +126,9 @@ final class SessionRequests {
         return writes.isAllAnswered();
     }
 
-    /** Returns whether everything that was sent is answered. */
-    boolean isAllAnswered() {
-        return writes.isAllAnswered() && reads.isAllAnswered();
+    /** Returns whether a write or a lookup waits for its answer. */
+    boolean awaitsAnswer() {
+        return !reads.isAllAnswered() || !writes.isIdle();
     }
 
     /** Returns the first unanswered sequence. */

@@ -81,9 +81,14 @@ final class WriteWindow {
         return unanswered.isEmpty();
     }
 
-    /** Returns whether no caller waits for any write. */
+    /** Returns whether no caller waits for any write. A filler may stay without an answer for ever. */
     boolean isIdle() {
-        return unanswered.isEmpty() && outbox.stream().allMatch(PendingWrite::isDone);
+        for (PendingWrite write : unanswered.values()) {
+            if (!write.isFiller()) {
+                return false;
+            }
+        }
+        return outbox.stream().allMatch(write -> write.isDone() || write.isFiller());
     }
 
     /** Returns the write with this sequence; null if it is answered. */

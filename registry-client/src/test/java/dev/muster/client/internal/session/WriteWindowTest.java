@@ -15,6 +15,19 @@ class WriteWindowTest {
     private final WriteWindow window = new WriteWindow();
 
     @Test
+    void nobodyWaitsForTheFillerOfARefusedWrite() {
+        PendingWrite write = PendingWrite.withoutDeadline(
+                history -> Request.newBuilder().setDeregister(DeregisterRequest.getDefaultInstance()));
+        window.add(write);
+        window.fill(ClientFrame.newBuilder(), HistoryId.NONE);
+        assertThat(window.isIdle()).isFalse();
+
+        window.refused(1, write);
+
+        assertThat(window.isIdle()).isTrue();
+    }
+
+    @Test
     void writeThatCannotBeEncodedFailsAloneAndTheNextOneTakesItsSequence() {
         PendingWrite broken = PendingWrite.withoutDeadline(history -> {
             throw new IllegalStateException("no such field");
