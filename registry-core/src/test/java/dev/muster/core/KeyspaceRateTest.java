@@ -77,18 +77,18 @@ final class KeyspaceRateTest {
     }
 
     @Test
-void anUpdateRefillsTheBurstAndRepairsACeilingFromTheFuture() {
- now += 1_000_000;
- accept("keyspace invoice rate=10 burst=100");
- accept("next invoice 100");
- now -= 1_000_000;
+    void anUpdateRefillsTheBurstAndRepairsACeilingFromTheFuture() {
+        now += 1_000_000;
+        accept("keyspace invoice rate=10 burst=100");
+        accept("next invoice 100");
+        now -= 1_000_000;
 
- accept("update-keys invoice rate=10 burst=100");
+        accept("update-keys invoice rate=10 burst=100");
 
- assertThat(keyspace("invoice").available(now + 1_000)).isEqualTo(110);
-}
+        assertThat(keyspace("invoice").available(now + 1_000)).isEqualTo(110);
+    }
 
-@Test
+    @Test
     void theHighestRateDoesNotOverflow() {
         accept("keyspace invoice width=95 rate=" + Limits.MAX_KEY_RATE + " burst=" + Limits.MAX_KEY_BURST);
         now = Limits.MAX_CLOCK_MILLIS;

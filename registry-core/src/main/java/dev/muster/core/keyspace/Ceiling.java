@@ -61,8 +61,7 @@ public record Ceiling(Uint128 base, long sinceMillis, long rate, long burst) {
      * may still issue under this one. The added 1 covers the rounding.
      */
     Ceiling lifted(Uint128 mark, long nowMillis, long newRate, long newBurst) {
-        return new Ceiling(
-                at(nowMillis).plus(1).max(mark.plus(newBurst)), nowMillis, newRate, newBurst);
+        return new Ceiling(at(nowMillis).plus(1).max(mark.plus(newBurst)), nowMillis, newRate, newBurst);
     }
 
     long fingerprint() {

@@ -195,7 +195,8 @@ class ReserveTest {
         CompletableFuture<Key> next = CompletableFuture.supplyAsync(keys::next);
         throttle(stream, THROTTLED);
         throttle(stream, THROTTLED);
-        await().untilAsserted(() -> assertThatThrownBy(() -> keys.next(Duration.ZERO)).hasMessageContainingAll("LIMIT", "ceiling"));
+        await().untilAsserted(() ->
+                assertThatThrownBy(() -> keys.next(Duration.ZERO)).hasMessageContainingAll("LIMIT", "ceiling"));
         awaitRetry(stream);
         issue(stream);
         assertThat(done(next)).isEqualTo(Key.of(6));
