@@ -30,7 +30,9 @@ public record KeyspaceDetails(KeyspaceInfo info, Optional<KeyspaceRate> rate, bo
 
     private Optional<String> problem() {
         String update = "'muster keys update " + info.name();
-        String moreRoom = "; raise the maximum with " + update + " --max NUMBER', or move to a wider keyspace";
+        boolean fillsWidth = info.max().toBigInteger().bitCount() == info.width();
+        String moreRoom = (fillsWidth ? "; " : "; raise the maximum with " + update + " --max NUMBER', or ")
+                + "move to a wider keyspace that starts above this one";
         if (info.closed()) {
             return Optional.of("is " + (retired ? "retired" : "closed")
                     + " and issues no numbers; open it with 'muster keys resume " + info.name() + " --from NUMBER'");

@@ -117,6 +117,15 @@ final class KeyspaceRateTest {
     }
 
     @Test
+    void sitesWithBothDefaultStartsDoNotOverlap() {
+        accept("keyspace a start=1 max=1000 share=1 shares=4");
+        accept("keyspace b start=0 max=1000 share=2 shares=4");
+
+        assertThat(keyspace("b").spec().start())
+                .isEqualTo(keyspace("a").spec().max().plus(1));
+    }
+
+    @Test
     void retiredKeyspacesLeaveRoomForOthers() {
         for (int day = 0; day < Limits.MAX_KEYSPACES; day++) {
             accept("keyspace day-" + day);

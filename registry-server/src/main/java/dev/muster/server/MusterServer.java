@@ -204,9 +204,10 @@ public final class MusterServer implements AutoCloseable {
         peerRequests.serve(started);
         bridges.follow(started);
         awaitEpoch(identity.clusterId(), started);
-        health.setMember(identity.phase() == Identity.Phase.MEMBER);
         RegistryServices running = RegistryServices.start(started, rpc.services(), calls, eventHistoryOptions());
         services = running;
+        // Only now, because a node that reports readiness has to accept calls.
+        health.setMember(identity.phase() == Identity.Phase.MEMBER);
         catchUp.follow(started, () -> health.notReady(started).isEmpty(), loop);
         founding.join(started::isVoter);
         health.setMember(true);

@@ -174,8 +174,8 @@ final class KeysCommand {
                     "keyspace " + name + (yes ? " continues with " : " would continue with ") + from + gap,
                     List.of(name, from.toString()),
                     () -> KeyspaceView.json(shown));
-            output.talk(
-                    "after a restore, a safe number is " + SAFE_NUMBER + "; 'muster keys advance' corrects a low one");
+            output.talk("after a restore, a safe number is " + SAFE_NUMBER
+                    + "; 'muster keys advance' and a restart of the clients correct a low one");
             output.talk(yes ? NEW_BACKUP : UNCONFIRMED);
         });
     }
@@ -191,10 +191,18 @@ final class KeysCommand {
                             required = true,
                             paramLabel = "NUMBER",
                             description = "The lowest number to issue from now on.")
-                    Key to) {
+                    Key to,
+            @Option(names = "--yes", description = "Confirms skipping more than half of the remaining numbers.")
+                    boolean yes) {
         return context.run(client -> {
+            if (!yes) {
+                CostlyKeyChanges.checkAdvance(client.keyspaces().details(name).info(), to);
+            }
             KeyspaceDetails advanced = client.keyspaces().advance(name, to);
             showChange(advanced, "continues with", next(advanced.info()));
+            if (next(advanced.info()).compareTo(to) > 0 && advanced.info().width() < MIN_WIDTH_WITH_EPOCH) {
+                context.output().talk("the keyspace was above " + to + " already, and never goes back");
+            }
             showOutlook(advanced);
             context.output().talk("running clients keep the lower numbers that they have, until they restart");
             context.output().talk(NEW_BACKUP);
@@ -205,13 +213,20 @@ final class KeysCommand {
     int update(
             @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(names = "--max", paramLabel = "NUMBER", description = "The last number.") @Nullable Key max,
-            @Mixin RateOptions rate) {
+            @Mixin RateOptions rate,
+            @Option(names = "--yes", description = "Confirms a rate at which the range lasts less than a year.")
+                    boolean yes) {
         KeyspaceUpdate update = rate.addTo(
                 max == null ? KeyspaceUpdate.none() : KeyspaceUpdate.none().max(max));
         if (max == null && update.rate().isEmpty()) {
             throw CliException.invalid("nothing to change", "--max, --rate, or both");
         }
         return context.run(client -> {
+            if (!yes && update.rate().isPresent()) {
+                KeyspaceInfo before = client.keyspaces().details(name).info();
+                CostlyKeyChanges.checkRate(
+                        before, max == null ? before.max() : max, update.rate().orElseThrow());
+            }
             KeyspaceDetails updated = client.keyspaces().update(name, update);
             showChange(updated, "ends with", updated.info().max());
             showOutlook(updated);

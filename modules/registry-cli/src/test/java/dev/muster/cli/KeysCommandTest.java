@@ -190,7 +190,9 @@ final class KeysCommandTest {
 
         assertThat(keys("advance invoice --to 500").talk()).contains("new backup");
         assertThat(keys("update invoice --max 9999999").talk()).doesNotContain("new backup");
-        assertThat(keys("update invoice --rate 10").talk()).contains("new backup");
+        assertThat(keys("update invoice --rate 1000").talk()).contains("within a year");
+        assertThat(keys("advance invoice --to 9000000").talk()).contains("more than half");
+        assertThat(keys("update invoice --rate 10 --yes").talk()).contains("new backup");
         assertThat(keys("retire invoice").talk()).contains("nothing was changed");
         assertThat(keys("next invoice").data()).isEqualTo("500 500\n");
         assertThat(keys("retire invoice --yes -w simple").data())
@@ -209,7 +211,7 @@ final class KeysCommandTest {
     @Test
     void statusAndDoctorWarnWithoutAnotherExitCode() {
         createInvoice();
-        keys("advance invoice --to 99001");
+        keys("advance invoice --to 99001 --yes");
 
         Run status = shell.run("status", "-w", "json");
 

@@ -49,10 +49,15 @@ final class KeyspaceChanges {
         Ceiling ceiling = keyspace.spec().ceiling();
         if (ceiling != null && size > available) {
             long wait = ceiling.reaches(keyspace.highWaterMark().plus(size)) - nowMillis;
+            String retry = "; try again in " + wait + " ms";
+            String reason = keyspace.highWaterMark().isAbove(ceiling.at(nowMillis))
+                    ? "it waits out the margin for clocks, as after a restore" + retry
+                    : "its rate is " + ceiling.rate() + " a second" + retry
+                            + ", or raise the rate with 'muster keys update'";
+            // The clients for Python and Node.js recognize the ceiling by the start of this text.
             throw Rejection.retryLater(
                     "keyspace " + name + " has " + available + " numbers available now (asked for: " + size
-                            + "), because its rate is " + ceiling.rate() + " a second; try again in " + wait
-                            + " ms, or raise the rate with 'muster keys update'",
+                            + "), because " + reason,
                     (int) Math.min(wait, Integer.MAX_VALUE));
         }
         long reserve = request.getInReserve();

@@ -84,13 +84,13 @@ final class KeyspaceLifeCycle {
     static CommandResult resume(Draft draft, ResumeKeyspaceRequest request) {
         draft.rules().keyspaces().resume(request);
         Keyspace keyspace = KeyspaceChanges.requireKeyspace(draft, request.getKeyspace());
+        Uint128 from = keyspace.withoutEpochField(Uint128.of(request.getFrom()));
         if (keyspace.recover(draft.base().epochId()) != null) {
-            throw Rejection.keyspaceOpen(keyspace.spec().name());
+            throw notClosed(draft, keyspace, from);
         }
         if (keyspace.spec().isRetired()) {
             requireRoom(draft);
         }
-        Uint128 from = keyspace.withoutEpochField(Uint128.of(request.getFrom()));
         Uint128 highest = keyspace.spec().ceiling() == null
                 ? keyspace.maxResumption(Limits.MAX_SKIPPED_KEYS)
                 : highestMark(keyspace);
@@ -104,6 +104,18 @@ final class KeyspaceLifeCycle {
                         .setHeader(draft.header())
                         .setKeyspace(message(draft, resumed)))
                 .build());
+    }
+
+    /** Of two operators who resume at once, the one with the higher number must not take the refusal for a success. */
+    private static Rejection notClosed(Draft draft, Keyspace keyspace, Uint128 from) {
+        String name = keyspace.spec().name();
+        return draft.rules().keyspaces().hasLifeCycle() && from.isAbove(keyspace.highWaterMark())
+                ? Rejection.of(
+                        Reason.REASON_CONFLICT,
+                        "keyspace " + name + " is not closed, and continues with " + keyspace.highWaterMark()
+                                + ", below " + from
+                                + "; nothing was changed; skip the numbers between with 'muster keys advance'")
+                : Rejection.keyspaceOpen(name);
     }
 
     static CommandResult change(Draft draft, ChangeKeyspace change) {

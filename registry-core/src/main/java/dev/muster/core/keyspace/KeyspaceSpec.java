@@ -37,12 +37,13 @@ public record KeyspaceSpec(
         this(name, width, start, max, max, false, null, false);
     }
 
-    /** Returns one of several disjoint parts of the range, counted from 1. */
+    /** Returns one of several disjoint parts, counted from 1. Both default starts, 0 and 1, give the same borders. */
     public KeyspaceSpec share(int part, int parts) {
-        Uint128 size = max.plus(1).minus(start);
-        Uint128 last = start.plus(size.fraction(part, parts)).minus(Uint128.of(1));
-        return new KeyspaceSpec(
-                name, width, start.plus(size.fraction(part - 1, parts)), last, last, true, ceiling, isRetired);
+        Uint128 origin = start.max(Uint128.of(1));
+        Uint128 size = max.plus(1).minus(origin);
+        Uint128 first = part == 1 ? start : origin.plus(size.fraction(part - 1, parts));
+        Uint128 last = origin.plus(size.fraction(part, parts)).minus(Uint128.of(1));
+        return new KeyspaceSpec(name, width, first, last, last, true, ceiling, isRetired);
     }
 
     /** Whether a request for that definition means this keyspace, apart from the rate. */

@@ -113,6 +113,9 @@ public final class KeyspaceValidation {
     }
 
     private static void rate(long rate, boolean hasBurst, long burst) {
+        if (hasBurst && rate == 0) {
+            throw Rejection.invalid("burst", Uint128.of(burst), "together with a rate of 1 to " + Limits.MAX_KEY_RATE);
+        }
         within("rate", rate, 1, Limits.MAX_KEY_RATE);
         if (hasBurst) {
             within("burst", burst, 1, Limits.MAX_KEY_BURST);
