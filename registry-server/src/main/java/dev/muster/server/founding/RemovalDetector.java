@@ -8,6 +8,7 @@ import dev.muster.server.storage.Identity;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Detects that this node is no longer a member of the cluster: an operator removed it, or it runs on an old disk that
@@ -24,7 +25,7 @@ public final class RemovalDetector {
     /**
      * Creates a detector for this node.
      *
-     * @param configured the other nodes to ask; this node may be among them
+     * @param configured the nodes to ask besides the members; this node may be among them
      * @param members returns the members that the log of this node names
      * @param onRemoved receives a message for the operator when this node is no longer a member
      */
@@ -48,11 +49,14 @@ public final class RemovalDetector {
                 .setNode(identity.node())
                 .setStorageId(identity.storageId())
                 .build();
-        for (Peer peer : configured) {
-            if (!peer.node().equals(identity.node())) {
-                var unused = discovery.identify(peer.clientAddress(), request).thenAccept(this::examine);
-            }
-        }
+        // All configured nodes may have been replaced since this node started.
+        Stream.concat(configured.stream(), members.get().stream())
+                .filter(peer -> !peer.node().equals(identity.node()))
+                .map(Peer::clientAddress)
+                .distinct()
+                .forEach(address -> {
+                    var unused = discovery.identify(address, request).thenAccept(this::examine);
+                });
     }
 
     private void examine(IdentifyResponse answer) {

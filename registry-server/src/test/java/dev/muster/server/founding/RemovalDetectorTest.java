@@ -18,6 +18,7 @@ final class RemovalDetectorTest {
             List.of(new Peer("n1", "", "h1:2", "h1:1"), new Peer("n2", "", "h2:2", "h2:1"));
 
     private final Identity old = new Identity("n1", "old", "c", "cluster", Identity.Phase.MEMBER, List.of());
+    private final List<String> asked = new ArrayList<>();
     private final List<String> removals = new ArrayList<>();
     private List<Peer> members = List.of(new Peer("n1", "old", "", ""));
 
@@ -35,7 +36,7 @@ final class RemovalDetectorTest {
         check(withoutIt);
         assertThat(removals).as("the answer of a partitioned former leader").isEmpty();
 
-        members = List.of(new Peer("n2", "s2", "", ""));
+        members = List.of(new Peer("n2", "s2", "h2:2", "h2:1"));
         check(withoutIt);
         assertThat(removals).containsExactly("the cluster has removed node n1");
     }
@@ -48,6 +49,15 @@ final class RemovalDetectorTest {
     }
 
     @Test
+    void membersThatTheConfigurationLacksAreAskedToo() {
+        members = List.of(new Peer("n4", "s4", "h4:2", "h4:1"));
+
+        check(answer(false, "cluster", "old"));
+
+        assertThat(asked).containsExactly("h2:1", "h4:1");
+    }
+
+    @Test
     void memberStays() {
         check(answer(true, "cluster", "old"));
         assertThat(removals).isEmpty();
@@ -57,6 +67,7 @@ final class RemovalDetectorTest {
         PeerDiscovery discovery = new PeerDiscovery() {
             @Override
             public CompletableFuture<IdentifyResponse> identify(String address, IdentifyRequest request) {
+                asked.add(address);
                 return CompletableFuture.completedFuture(answer);
             }
 
