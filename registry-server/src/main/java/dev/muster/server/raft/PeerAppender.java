@@ -47,12 +47,12 @@ import org.slf4j.LoggerFactory;
  * snapshots. It waits for each reply before the next request: new entries are collected in the meantime, and the log of
  * the follower is always known. The heartbeat thread sends heartbeats, which must not wait for a disk.
  *
- * <p>While commits need only the {@link FastestFollower}, the other one receives its entries a few milliseconds later. Several
- * entries and their commit then share one message and one fsync.
+ * <p>Ratis tells a follower of a commit only with the next entry or heartbeat, which would delay its watches. So a lone entry goes to each
+ * follower at once, and so does its commit.
  *
- * <p>Ratis tells a follower of a commit only with the next entry or heartbeat, which would delay its watches after a
- * lone write. So the commit index is sent by itself after a short wait. Sending it at once would double the messages
- * for a client that writes one after another.
+ * <p>Under load ({@link EntryPace}), a commit waits briefly for the next entries, which halves the messages for a client that writes one
+ * after another. While commits need only the {@link FastestFollower}, the other one then receives its entries a few milliseconds later.
+ * Several entries and their commit share one message and one fsync.
  */
 final class PeerAppender extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAppender.class);
@@ -85,6 +85,12 @@ final class PeerAppender extends LogAppenderBase {
     private final Thread heartbeatThread;
     /** Confined to the sender thread. */
     private final AppendBackoff backoff = new AppendBackoff(this::warnOfStall);
+
+    /** Confined to the sender thread. */
+    private final EntryPace pace = new EntryPace(System.nanoTime());
+
+    /** Whether the commit of the last entries is sent as soon as it is known. */
+    private volatile boolean commitIsUrgent;
 
     private volatile Thread sender = Thread.currentThread();
     private volatile boolean heartbeatRequested;
@@ -154,15 +160,18 @@ final class PeerAppender extends LogAppenderBase {
         return CallId.getComparator();
     }
 
-    /**
-     * Wakes the sender only for new entries. A new commit index is sent with the next entries, or when the sender stops
-     * waiting for them.
-     */
+    /** Ratis calls this for new entries and for a new commit index. */
     @Override
     public void notifyLogAppender() {
-        if (!collecting && hasAppendEntries()) {
+        if (!collecting && hasWork()) {
             LockSupport.unpark(sender);
         }
+    }
+
+    private boolean hasWork() {
+        return hasAppendEntries()
+                || (commitIsUrgent
+                        && getRaftLog().getLastCommittedIndex() >= getFollower().getNextIndex() - 1);
     }
 
     @Override
@@ -215,7 +224,9 @@ final class PeerAppender extends LogAppenderBase {
     }
 
     private void sendNext() throws IOException {
-        awaitEntries();
+        if (awaitWork()) {
+            commitIsUrgent = false;
+        }
         collectEntries();
         // Connects first, so that entries and snapshots are not read from the disk repeatedly for a follower that is
         // down.
@@ -229,6 +240,7 @@ final class PeerAppender extends LogAppenderBase {
             sendEntries(getFollower().getNextIndex());
         } else if (getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex()) {
             append(entryLink, getFollower().getNextIndex(), List.of());
+            pace.onAnswer(System.nanoTime());
         } else {
             flow.onSettled();
         }
@@ -255,6 +267,8 @@ final class PeerAppender extends LogAppenderBase {
         idleWaitNanos = COMMIT_DELAY_NANOS;
         if (result == AppendResult.SUCCESS) {
             backoff.onAccepted();
+            pace.onAnswer(System.nanoTime());
+            commitIsUrgent = !pace.isBusy();
         } else {
             pause(backoff.onRejected(first, getFollower().getMatchIndex()));
         }
@@ -276,25 +290,30 @@ final class PeerAppender extends LogAppenderBase {
                 getFollowerId());
     }
 
-    /** Waits for new entries. While a commit is still to be sent, the timeout is short, and doubles with each wait. */
-    private void awaitEntries() {
+    /** Returns false after a timeout. While a commit is still to be sent, the timeout is short, and doubles with each wait. */
+    private boolean awaitWork() {
         if (getFollower().getCommitIndex() >= getFollower().getNextIndex() - 1) {
             idleWaitNanos = MAX_IDLE_WAIT_NANOS;
         }
         long start = System.nanoTime();
-        while (!hasAppendEntries() && isRunning()) {
+        while (!hasWork() && isRunning()) {
             long remaining = start + idleWaitNanos - System.nanoTime();
             if (remaining <= 0) {
                 idleWaitNanos = Math.min(2 * idleWaitNanos, MAX_IDLE_WAIT_NANOS);
-                return;
+                return false;
             }
             LockSupport.parkNanos(this, remaining);
         }
+        return true;
     }
 
     private void collectEntries() {
         long unsent = getRaftLog().getNextIndex() - getFollower().getNextIndex();
-        if (unsent > 0 && unsent < MAX_COLLECTED && quorumContact.storing().isSpare(getFollowerId())) {
+        if (unsent <= 0) {
+            return;
+        }
+        pace.onEntries(System.nanoTime());
+        if (pace.isBusy() && unsent < MAX_COLLECTED && quorumContact.storing().isSpare(getFollowerId())) {
             collecting = true;
             pause(COLLECT_NANOS);
             collecting = false;
