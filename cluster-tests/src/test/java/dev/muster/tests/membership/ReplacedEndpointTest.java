@@ -52,6 +52,11 @@ final class ReplacedEndpointTest {
             List<TestNode> order = new ArrayList<>(cluster.nodes());
             Collections.shuffle(order, new Random(Seeds.of(ClusterTest.SEED_PROPERTY)));
             for (TestNode old : order) {
+                if (old.equals(order.get(NODES - 1))) {
+                    // The hardest case: the leader removes itself, and all nodes that it was configured with are gone.
+                    cluster.admin().transferLeadership(old.name());
+                    cluster.awaitLeader(old::equals);
+                }
                 replace(cluster, old);
                 for (int i = 0; i < clients.size(); i++) {
                     assertServed(clients.get(i), "without-" + old + "-" + i);
