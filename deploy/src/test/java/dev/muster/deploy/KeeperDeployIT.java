@@ -35,7 +35,7 @@ final class KeeperDeployIT {
     private static final String PROGRAM = """
             echo "version $1 has the password $PASSWORD"
             test "$1" != bad || exit 7
-            trap 'rm "ready/$2"; echo "stop $1" >>diary; exit' TERM
+            trap 'rm "ready/$2"; echo "stop $1" >>diary; sleep "${LINGER:-0}"; exit' TERM
             echo "start $1" >>diary
             echo "$1" >"ready/$2"
             while :; do sleep 0.2; done
@@ -46,6 +46,7 @@ final class KeeperDeployIT {
 
     private final List<Process> processes = new ArrayList<>();
     private String endpoints = "none";
+    private int interruptions;
 
     @BeforeEach
     void install() throws Exception {
@@ -120,9 +121,21 @@ final class KeeperDeployIT {
         run(0, Manual.commands("keeper-deploy.md", "Many hosts").get(0));
         assertRuns("v2");
 
-        interrupt("v3", "for the new process", "INT");
-        assertThat(folder.resolve("v3.log")).content().contains("the keeper continues the deployment");
-        interrupt("v4", "draining the old process", "KILL");
+        String slow = "environment: {LINGER: 1}\nbefore: [/bin/sleep, 1]\n";
+        List<String> common = List.of(
+                "running the command before",
+                "for the new process",
+                "draining the old process",
+                "stopping the old process");
+        for (String step : common) {
+            interrupt(slow, step);
+        }
+        interrupt(slow, "switching the list");
+        for (String step : common) {
+            interrupt(slow + "overlap: false", step);
+        }
+        interrupt(slow + "overlap: false", "announcing the drain");
+        interrupt(slow + "overlap: false", "checking that the new process");
     }
 
     @Test
@@ -140,13 +153,19 @@ final class KeeperDeployIT {
         }
     }
 
-    private void interrupt(String version, String step, String signal) throws Exception {
-        define(version, "");
+    /** Ends the command at this step, with SIGINT and SIGKILL in turn. */
+    private void interrupt(String further, String step) throws Exception {
+        String version = "interrupted" + ++interruptions;
+        String signal = interruptions % 2 == 0 ? "KILL" : "INT";
+        define(version, further);
         // A test that a shell has started in the background inherits an ignored SIGINT.
         Process command = start(version + ".log", "env --default-signal=INT muster keeper apply");
         awaitText(version + ".log", step);
         run(0, "kill -" + signal + " " + command.pid());
-        assertThat(command.waitFor()).isNotZero();
+        assertThat(command.waitFor()).as(step).isNotZero();
+        if (signal.equals("INT")) {
+            awaitText(version + ".log", "the keeper continues the deployment");
+        }
 
         assertThat(run(0, "muster keeper apply")).contains("nothing to change");
         assertRuns(version);
