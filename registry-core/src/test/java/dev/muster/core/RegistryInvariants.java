@@ -79,6 +79,7 @@ public final class RegistryInvariants {
                     service.name());
             require(catalog.service(service.namespace(), service.service()) == service, "is found", service.name());
             checkService(service);
+            checkSuspects(service);
             before = service;
             services++;
             instances += service.size();
@@ -86,6 +87,13 @@ public final class RegistryInvariants {
         requireEqual(catalog.serviceCount(), services, "services");
         requireEqual(catalog.instanceCount(), instances, "instances");
         require(instances <= settings.getMaxInstances(), "instances are bounded", instances);
+    }
+
+    private void checkSuspects(ServiceEntry service) {
+        List<InstanceRecord> suspects =
+                service.instances().stream().filter(InstanceRecord::isSuspected).toList();
+        require(suspects.equals(state.catalog().suspects().of(service.name())), "suspects are indexed", service.name());
+        require(suspects.size() <= service.serving(), "at most half are suspected", service.name());
     }
 
     private void checkService(ServiceEntry service) {

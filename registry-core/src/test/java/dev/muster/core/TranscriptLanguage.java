@@ -81,7 +81,7 @@ import java.util.function.LongConsumer;
  *   level 1                              barrier                   sweep
  *   maintain host=h1 reason=patch for=2h     end-maintenance service=team/web id=a     advance
  *   update web/a remove=k,muster.check drain=true
- *   quota 1048576 source=OPERATOR
+ *   quota 1048576 source=OPERATOR        suspect 4            clear 4
  *   keyspace invoice width=32 start=1 max=9   next invoice 5   return invoice 4 5   resume-keys invoice 100
  *   keyspace invoice rate=9 burst=9 share=1 shares=2          next invoice 0 up-to=9 reserve=2
  *   advance-keys invoice 100   update-keys invoice max=9 rate=9 burst=9   retire-keys invoice   allow-new-keys
@@ -187,6 +187,9 @@ public final class TranscriptLanguage {
                 command.setExpireLeases(ExpireLeases.newBuilder()
                         .setHoldOver(words.remove("over"))
                         .addAllLeases(ids()));
+            case "suspect" ->
+                command.getSuspectSessionBuilder().setSession(id(1)).setGraceMillis(500);
+            case "clear" -> command.getClearSuspicionBuilder().setSession(id(1));
             case "sweep" -> command.setSweepLeases(SweepLeases.getDefaultInstance());
             case "resume" -> command.setResumeLeases(ResumeLeases.newBuilder().addAllLeases(ids()));
             case "report" ->

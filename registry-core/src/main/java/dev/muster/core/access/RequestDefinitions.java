@@ -17,6 +17,7 @@ import dev.muster.internal.v1.IdentifyRequest;
 import dev.muster.internal.v1.JoinRequest;
 import dev.muster.internal.v1.OpenSession;
 import dev.muster.internal.v1.Registration;
+import dev.muster.internal.v1.ReportDisconnectRequest;
 import dev.muster.internal.v1.ReportRequest;
 import dev.muster.internal.v1.ReportWatchedLocksRequest;
 import dev.muster.v1.AcknowledgeLossesRequest;
@@ -223,6 +224,7 @@ public final class RequestDefinitions {
             onAnyNode(IdentifyRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onLeader(JoinRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onLeader(ReportRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
+            onLeader(ReportDisconnectRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onLeader(ReportWatchedLocksRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onAnyNode(FetchEventsRequest.getDefaultInstance(), Permission.PERMISSION_NODE),
             onAnyNode(FetchDigestsRequest.getDefaultInstance(), Permission.PERMISSION_NODE));

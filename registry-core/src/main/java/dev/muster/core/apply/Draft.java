@@ -18,6 +18,7 @@ import dev.muster.core.lease.Leases;
 import dev.muster.core.lock.LockHolds;
 import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
 import dev.muster.core.session.AutomaticResults;
 import dev.muster.core.session.KeyedResults;
 import dev.muster.core.session.Session;
@@ -35,6 +36,8 @@ import dev.muster.v1.Result;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -274,6 +277,22 @@ final class Draft {
         if (type == EventType.EVENT_TYPE_INSTANCE_UPDATED && before != null) {
             event.setUpdate(before.toInstance(), instance.toInstance());
         }
+    }
+
+    EventDraft lastEvent() {
+        return events.get(events.size() - 1);
+    }
+
+    /** The services that the events so far are about, in order. */
+    Set<ServiceName> changedServices() {
+        Set<ServiceName> services = new TreeSet<>();
+        for (EventDraft event : events) {
+            InstanceName key = event.key();
+            if (key != null) {
+                services.add(key.service());
+            }
+        }
+        return services;
     }
 
     /** How many more instances this command may remove together with their leases. */

@@ -15,6 +15,7 @@ import dev.muster.v1.NumberRange;
 import dev.muster.v1.Pair;
 import dev.muster.v1.Restore;
 import dev.muster.v1.Status;
+import dev.muster.v1.Suspicion;
 import dev.muster.v1.UpdateKind;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ final class EventDraft {
     private @Nullable Restore restore;
     private long leaderTimeMillis;
     private int update;
+    private int suspicion;
 
     EventDraft(EventType type, String cause, String actor, long session) {
         this.type = type;
@@ -53,6 +55,11 @@ final class EventDraft {
     EventDraft setActor(String actor) {
         this.actor = actor;
         return this;
+    }
+
+    @Nullable
+    InstanceName key() {
+        return key;
     }
 
     EventDraft setKey(InstanceName key) {
@@ -130,6 +137,11 @@ final class EventDraft {
         return this;
     }
 
+    EventDraft setSuspicion(Suspicion suspicion) {
+        this.suspicion = suspicion.getNumber();
+        return this;
+    }
+
     /** Sets the kind of an update. */
     EventDraft setUpdate(Instance before, Instance after) {
         boolean isInPlace = before.getEndpointsList().equals(after.getEndpointsList())
@@ -142,6 +154,7 @@ final class EventDraft {
     /** Encodes the event at its position in the event log, with the fields of the active level. */
     EventRecord toRecord(long sequence, long revision, long timeMillis, int featureLevel, WireWriter out) {
         out.clear();
+        out.number(Event.SUSPICION_FIELD_NUMBER, suspicion);
         if (featureLevel >= Limits.DETAILS_FEATURE_LEVEL) {
             out.number(Event.UPDATE_FIELD_NUMBER, update);
             out.number(Event.LEADER_TIME_MILLIS_FIELD_NUMBER, leaderTimeMillis);

@@ -33,7 +33,7 @@ final class LayeredInstance {
     LayeredInstance(Instance stored) {
         overrides = stored.getOverrides().toBuilder().clearOwnStatus();
         instance = stored.toBuilder().clearOverrides();
-        if (overrides.getMaintenance() || overrides.hasDrainedBy()) {
+        if (overrides.getMaintenance() || overrides.hasDrainedBy() || overrides.getSuspected()) {
             instance.setStatus(stored.getOverrides().getOwnStatus());
         }
     }
@@ -65,8 +65,15 @@ final class LayeredInstance {
         return instance.getStatus();
     }
 
+    /** Ends a suspicion, because the caller knows better. */
     void setOwnStatus(Status status) {
         instance.setStatus(status);
+        overrides.clearSuspected();
+    }
+
+    /** Shows a serving instance as DOWN. A drain and maintenance end the suspicion. */
+    void setSuspected(boolean suspected) {
+        overrides.setSuspected(suspected);
     }
 
     void drain(String actor) {
@@ -151,14 +158,17 @@ final class LayeredInstance {
         boolean byOthers = overrides.hasDrainedBy() || overrides.hasOwnWeight() || overrides.getMetadataChanged();
         overrides.setMaintenance(covered).setRestored(byOthers && overrides.getRestored());
         if (covered || overrides.hasDrainedBy()) {
-            overrides.setOwnStatus(instance.getStatus());
+            overrides.setOwnStatus(instance.getStatus()).clearSuspected();
             instance.setStatus(Status.STATUS_DRAINING);
+        } else if (overrides.getSuspected()) {
+            overrides.setOwnStatus(instance.getStatus());
+            instance.setStatus(Status.STATUS_DOWN);
         }
         if (draft.rules().hasOverrides()) {
             // Each layer is valid, but together they can be too large.
             draft.rules().instances().storedMetadata(metadata());
         }
-        return (covered || byOthers ? instance.setOverrides(overrides) : instance).build();
+        return (covered || byOthers || overrides.getSuspected() ? instance.setOverrides(overrides) : instance).build();
     }
 
     private boolean isCovered(Draft draft, InstanceName key) {

@@ -108,6 +108,8 @@ final class QuotaGate {
                     SWEEP_LEASES,
                     COUNT_DOWN_LOCK,
                     MARK_DOWN,
+                    SUSPECT_SESSION,
+                    CLEAR_SUSPICION,
                     SET_QUOTA,
                     OP_NOT_SET -> Allowance.UNLIMITED;
         };

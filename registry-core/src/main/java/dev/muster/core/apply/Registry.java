@@ -91,6 +91,7 @@ public final class Registry {
         long usedBefore = draft.usedBytes();
         CommandResult result = execute(draft, draft.command());
         QuotaGate.check(draft, quota, usedBefore);
+        SuspicionChanges.liftExcess(draft);
         return result;
     }
 
@@ -148,6 +149,8 @@ public final class Registry {
             case EXPIRE_LEASES -> LeaseChanges.expire(draft, command.getExpireLeases());
             case RESUME_LEASES -> LeaseChanges.resume(draft, command.getResumeLeases());
             case MARK_DOWN -> CatalogChanges.markDown(draft, command.getMarkDown());
+            case SUSPECT_SESSION -> SuspicionChanges.suspect(draft, command.getSuspectSession());
+            case CLEAR_SUSPICION -> SuspicionChanges.clear(draft, command.getClearSuspicion());
             case SWEEP_LEASES -> LeaseChanges.sweep(draft, command.getSweepLeases());
             case TERM_STARTED -> ClusterChanges.startTerm(draft, command.getTermStarted());
             case RAISE_FEATURE_LEVEL -> ClusterChanges.raiseFeatureLevel(draft, command.getRaiseFeatureLevel());

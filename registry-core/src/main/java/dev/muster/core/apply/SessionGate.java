@@ -111,6 +111,8 @@ final class SessionGate {
                     REVOKE_LOCK,
                     COUNT_DOWN_LOCK,
                     MARK_DOWN,
+                    SUSPECT_SESSION,
+                    CLEAR_SUSPICION,
                     ACKNOWLEDGE_LOSSES,
                     START_MAINTENANCE,
                     END_MAINTENANCE,

@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Catalog {
     private static final Catalog EMPTY =
-            new Catalog(OrderedMap.empty(), LeaseIndex.EMPTY, OrderedMap.empty(), 0, 0, 0, 0, 0, 0, 0);
+            new Catalog(OrderedMap.empty(), LeaseIndex.EMPTY, Suspects.NONE, OrderedMap.empty(), 0, 0, 0, 0, 0, 0, 0);
 
     private final OrderedMap<ServiceName, ServiceEntry> services;
     private final LeaseIndex byLease;
+    private final Suspects suspects;
     private final OrderedMap<Removal, Removal> removals;
     private final int instanceCount;
     private final long compactedRevision;
@@ -34,6 +35,7 @@ public final class Catalog {
     private Catalog(
             OrderedMap<ServiceName, ServiceEntry> services,
             LeaseIndex byLease,
+            Suspects suspects,
             OrderedMap<Removal, Removal> removals,
             int instanceCount,
             long compactedRevision,
@@ -44,6 +46,7 @@ public final class Catalog {
             long tombstoneBytes) {
         this.services = services;
         this.byLease = byLease;
+        this.suspects = suspects;
         this.removals = removals;
         this.instanceCount = instanceCount;
         this.compactedRevision = compactedRevision;
@@ -59,7 +62,8 @@ public final class Catalog {
     }
 
     /** Builds a catalog from services in the order of their names. The services have instances but no tombstones. */
-    static Catalog of(List<ServiceEntry> services, LeaseIndex byLease, int instanceCount, long instanceSum) {
+    static Catalog of(
+            List<ServiceEntry> services, LeaseIndex byLease, Suspects suspects, int instanceCount, long instanceSum) {
         long serviceSum = 0;
         long heapBytes = 0;
         for (ServiceEntry service : services) {
@@ -69,6 +73,7 @@ public final class Catalog {
         return new Catalog(
                 OrderedMap.<ServiceName, ServiceEntry>empty().ofSorted(services, ServiceEntry::name),
                 byLease,
+                suspects,
                 OrderedMap.empty(),
                 instanceCount,
                 0,
@@ -87,7 +92,7 @@ public final class Catalog {
                 rest.add(service.instancesOnly());
             }
         }
-        return of(rest, byLease, instanceCount, instanceSum);
+        return of(rest, byLease, suspects, instanceCount, instanceSum);
     }
 
     /** The number of services, including those with nothing but tombstones. */
@@ -170,6 +175,11 @@ public final class Catalog {
         return byLease.count(lease);
     }
 
+    /** The same object until a suspected instance is added, changed or removed. */
+    public Suspects suspects() {
+        return suspects;
+    }
+
     /** Adds the instance. It replaces the instance or the tombstone of the same key. */
     public Catalog with(InstanceRecord instance) {
         InstanceName key = instance.key();
@@ -180,6 +190,7 @@ public final class Catalog {
                 before,
                 before.with(instance, replaced, forgotten),
                 byLease.with(instance, replaced),
+                suspects.without(replaced).with(instance),
                 forgotten == null ? removals : removals.remove(new Removal(forgotten.revision(), key)),
                 instanceCount + (replaced == null ? 1 : 0),
                 instanceSum + instance.fingerprint() - (replaced == null ? 0 : replaced.fingerprint()),
@@ -198,6 +209,7 @@ public final class Catalog {
                 before,
                 before.without(removed, revision),
                 byLease.without(removed),
+                suspects.without(removed),
                 removals.put(removal, removal),
                 instanceCount - 1,
                 instanceSum - removed.fingerprint(),
@@ -215,6 +227,7 @@ public final class Catalog {
                 before,
                 before.with(tombstone),
                 byLease,
+                suspects,
                 removals.put(removal, removal),
                 instanceCount,
                 instanceSum,
@@ -224,13 +237,21 @@ public final class Catalog {
     /** Sets the expiry budget of an existing service. */
     public Catalog with(ServiceName name, ExpiryBudget budget) {
         ServiceEntry before = serviceOrEmpty(name);
-        return with(before, before.with(budget), byLease, removals, instanceCount, instanceSum, tombstoneSum);
+        return with(before, before.with(budget), byLease, suspects, removals, instanceCount, instanceSum, tombstoneSum);
     }
 
     /** Sets the revision of an existing service. For reading a snapshot, and for a restore. */
     public Catalog withServiceRevision(ServiceName name, long revision) {
         ServiceEntry before = serviceOrEmpty(name);
-        return with(before, before.withRevision(revision), byLease, removals, instanceCount, instanceSum, tombstoneSum);
+        return with(
+                before,
+                before.withRevision(revision),
+                byLease,
+                suspects,
+                removals,
+                instanceCount,
+                instanceSum,
+                tombstoneSum);
     }
 
     /** Sets the compacted revision. For reading a snapshot, and for a restore. */
@@ -238,6 +259,7 @@ public final class Catalog {
         return new Catalog(
                 services,
                 byLease,
+                suspects,
                 removals,
                 instanceCount,
                 revision,
@@ -296,6 +318,7 @@ public final class Catalog {
                 before,
                 before.without(tombstone),
                 byLease,
+                suspects,
                 removals.remove(oldest),
                 instanceCount,
                 instanceSum,
@@ -313,6 +336,7 @@ public final class Catalog {
             ServiceEntry before,
             ServiceEntry after,
             LeaseIndex byLease,
+            Suspects suspects,
             OrderedMap<Removal, Removal> removals,
             int instanceCount,
             long instanceSum,
@@ -320,6 +344,7 @@ public final class Catalog {
         return new Catalog(
                 after.isEmpty() ? services.remove(after.name()) : services.replace(after.name(), after),
                 byLease,
+                suspects,
                 removals,
                 instanceCount,
                 compactedRevision,

@@ -31,6 +31,7 @@ public final class CatalogBuilder {
     private byte[] encodedServiceName = {};
 
     private @Nullable ServiceName service;
+    private Suspects suspects = Suspects.NONE;
     private int instanceCount;
     private long instanceSum;
 
@@ -82,6 +83,7 @@ public final class CatalogBuilder {
             byLease.computeIfAbsent(instance.lease(), lease -> new ArrayList<>())
                     .add(instance);
         }
+        suspects = suspects.with(instance);
         instanceCount++;
         instanceSum += instance.fingerprint();
     }
@@ -93,7 +95,7 @@ public final class CatalogBuilder {
      */
     public Catalog build() {
         endService();
-        return Catalog.of(services, LeaseIndex.of(byLease), instanceCount, instanceSum);
+        return Catalog.of(services, LeaseIndex.of(byLease), suspects, instanceCount, instanceSum);
     }
 
     private void endService() {

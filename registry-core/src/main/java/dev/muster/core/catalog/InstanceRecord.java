@@ -46,6 +46,7 @@ public final class InstanceRecord {
     private final byte status;
     private final boolean inMaintenance;
     private final boolean overridden;
+    private final boolean suspected;
     private final long lease;
     private final long incarnation;
     private final long modifyRevision;
@@ -58,6 +59,7 @@ public final class InstanceRecord {
         Overrides overrides = fields.overrides();
         this.inMaintenance = overrides.getMaintenance();
         this.overridden = overrides.hasDrainedBy() || overrides.hasOwnWeight() || overrides.getMetadataChanged();
+        this.suspected = overrides.getSuspected();
         this.lease = fields.lease();
         this.incarnation = fields.incarnation();
         this.modifyRevision = fields.modifyRevision();
@@ -266,6 +268,11 @@ public final class InstanceRecord {
     /** Whether somebody other than its process has drained the instance, or has set its weight or metadata. */
     public boolean isOverridden() {
         return overridden;
+    }
+
+    /** Whether the status is DOWN only because the process has probably crashed. */
+    public boolean isSuspected() {
+        return suspected;
     }
 
     /** Whether the status is UP, which means that it accepts calls. */

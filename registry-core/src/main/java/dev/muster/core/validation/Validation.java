@@ -8,6 +8,7 @@ import dev.muster.core.Locks;
 import dev.muster.core.Quota;
 import dev.muster.core.Rejection;
 import dev.muster.core.catalog.InstanceValues;
+import dev.muster.core.catalog.Suspects;
 import dev.muster.core.keyspace.Keyspaces;
 import dev.muster.core.maintenance.Maintenances;
 import dev.muster.core.name.InstanceName;
@@ -340,6 +341,7 @@ public final class Validation {
             case ACQUIRE_LOCK, KEEP_LOCK, RELEASE_LOCK, REVOKE_LOCK, COUNT_DOWN_LOCK -> Locks.FEATURE_LEVEL;
             case MARK_DOWN, ACKNOWLEDGE_LOSSES -> 4;
             case CHANGE_KEYSPACE -> Keyspaces.FEATURE_LEVEL;
+            case SUSPECT_SESSION, CLEAR_SUSPICION -> Suspects.FEATURE_LEVEL;
             case SET_QUOTA -> Quota.FEATURE_LEVEL;
             case START_MAINTENANCE, END_MAINTENANCE, ADVANCE_MAINTENANCE -> Maintenances.FEATURE_LEVEL;
             default -> 1;

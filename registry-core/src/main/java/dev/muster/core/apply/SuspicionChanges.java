@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package dev.muster.core.apply;
+
+import dev.muster.core.Rejection;
+import dev.muster.core.catalog.InstanceRecord;
+import dev.muster.core.catalog.ServiceEntry;
+import dev.muster.core.catalog.Suspects;
+import dev.muster.core.maintenance.Coverage;
+import dev.muster.core.name.InstanceName;
+import dev.muster.core.name.ServiceName;
+import dev.muster.core.session.Session;
+import dev.muster.internal.v1.ClearSuspicion;
+import dev.muster.internal.v1.SuspectSession;
+import dev.muster.v1.Suspicion;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Hides the instances of a client that has probably crashed, and serves them again. Its lease, locks and numbers are untouched. Stateless.
+ *
+ * <p>A suspicion can be wrong. So after each command, no service has more suspected instances than serving ones: at least half of the
+ * instances that would serve without suspicions do serve, and so does the last one.
+ */
+final class SuspicionChanges {
+    private SuspicionChanges() {}
+
+    static CommandResult suspect(Draft draft, SuspectSession request) {
+        draft.rules().rejectUnknownFields(request, "suspect_session");
+        Session session = draft.sessions.get(request.getSession());
+        if (session == null) {
+            throw Rejection.sessionUnknown(request.getSession());
+        }
+        String cause = "its process has probably crashed: session " + session.id() + " of "
+                + Rejection.quote(session.clientName()) + " closed its connection and did not resume in "
+                + request.getGraceMillis() + " ms";
+        for (InstanceName key : draft.catalog.underLease(session.id(), Suspects.MAX)) {
+            InstanceRecord instance = draft.catalog.instance(key);
+            if (instance != null && maySuspect(draft, instance)) {
+                change(draft, instance, Suspicion.SUSPICION_RAISED, cause);
+            }
+        }
+        return CommandResult.EMPTY;
+    }
+
+    private static boolean maySuspect(Draft draft, InstanceRecord instance) {
+        Suspects suspects = draft.catalog.suspects();
+        return instance.serving()
+                && !Coverage.isExempt(instance)
+                && suspects.size() < Suspects.MAX
+                && suspects.of(instance.service()).size() + 1 <= serving(draft, instance.service()) - 1;
+    }
+
+    static CommandResult clear(Draft draft, ClearSuspicion request) {
+        draft.rules().rejectUnknownFields(request, "clear_suspicion");
+        for (InstanceRecord instance : draft.catalog.suspects().all()) {
+            if (instance.lease() == request.getSession()) {
+                change(
+                        draft,
+                        instance,
+                        Suspicion.SUSPICION_CLEARED,
+                        "its process has not crashed: session " + request.getSession() + " has resumed");
+            }
+        }
+        return CommandResult.EMPTY;
+    }
+
+    /** Lifts the suspicions that an operation has left no room for. The newest go first, because they are the likeliest to be wrong. */
+    static void liftExcess(Draft draft) {
+        if (draft.catalog.suspects().size() == 0) {
+            return;
+        }
+        for (ServiceName service : draft.changedServices()) {
+            List<InstanceRecord> suspects = draft.catalog.suspects().of(service);
+            suspects.sort(Comparator.comparingLong(InstanceRecord::modifyRevision));
+            while (suspects.size() > serving(draft, service)) {
+                change(
+                        draft,
+                        suspects.remove(suspects.size() - 1),
+                        Suspicion.SUSPICION_LIFTED,
+                        "its process may have crashed, but too few other instances serve");
+            }
+        }
+    }
+
+    private static int serving(Draft draft, ServiceName name) {
+        ServiceEntry service = draft.catalog.service(name);
+        return service == null ? 0 : service.serving();
+    }
+
+    private static void change(Draft draft, InstanceRecord instance, Suspicion change, String cause) {
+        LayeredInstance next = LayeredInstance.of(instance);
+        next.setSuspected(change == Suspicion.SUSPICION_RAISED);
+        CatalogChanges.replace(draft, instance, next, cause);
+        draft.lastEvent()
+                .setSuspicion(change)
+                .setActor(draft.command().getStamp().getNode())
+                .setSession(0);
+    }
+}
